@@ -37,7 +37,7 @@ import type { Incident, Progress, StepSummary, TimelineEntry } from './state/pro
 import type { Reading } from './state/reading.js'
 import { mergePlacements } from './state/seen-placements.js'
 import { detected, sighted } from './updates/detect.js'
-import { applyDiskRead, withLogsMarkedRead, withoutUnknownLossOnBroker } from './updates/disk-reads.js'
+import { applyDiskRead, withLogsMarkedRead, withoutUnknownLossesIn } from './updates/disk-reads.js'
 import { withElectionFacts } from './updates/elections.js'
 import { withGivingUpTakenBack, withLogsGivenUp } from './updates/giving-up.js'
 import { mergeProgress, mergeRemembered } from './updates/merge.js'
@@ -128,15 +128,11 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       const leaving = new Map(event.voters.map(({ id, listeners }) => [id, { formerVoter: { listeners } }]))
       return withProgress({ nodes: changedNodes(progress, [...leaving.keys()], ({ id }) => leaving.get(id) ?? {}) })
     }
-    case 'diskSaved': {
-      const partitions = changed(progress, event.partitions, (watched) =>
-        withoutUnknownLossOnBroker(watched, event.broker, progress),
-      )
+    case 'diskSaved':
       return {
         remembered: withLogsMarkedRead(incident, event.broker, event.partitions),
-        progress: { ...progress, partitions },
+        progress: withoutUnknownLossesIn(progress, event.broker, event.partitions),
       }
-    }
     case 'diskGivenUp':
       return withLogsGivenUp(incident, event.broker, event.partitions)
     case 'givingUpTakenBack':

@@ -293,7 +293,7 @@ export function isAheadOfMetadata({ log }: SeenLog, state: PartitionState): bool
 }
 
 /** The logs that the replicas were seen with, including the records and the replaced logs that no broker would load. */
-export function logsSeenIn({ logs, replacedLogs }: WatchedPartition): ReplicaLog[] {
+export function logsSeenIn({ logs, replacedLogs }: Pick<WatchedPartition, 'logs' | 'replacedLogs'>): ReplicaLog[] {
   const seen = logs.map(({ log, salvageable }) => salvageable ?? log)
   return replacedLogs === undefined ? seen : seen.concat(replacedLogs)
 }

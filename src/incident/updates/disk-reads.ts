@@ -42,8 +42,11 @@ export function hasInspection({ disks }: Progress, broker: number): boolean {
  * was elected with offsets 0-12, and the disk of broker 1 shows 0-14. The unknown loss becomes one of two offsets.
  */
 export function applyDiskRead(incident: Incident, event: IncidentEvent & { readonly type: 'diskRead' }): Incident {
-  const { broker, mounts, logs, isPartial = false, marks = {} } = event
-  const progress = withReplacedLogs(incident.progress, event)
+  const { broker, mounts, logs, replacedLogs = [], isPartial = false, marks = {} } = event
+  // A running broker's new logs are read from that broker, so only the replaced ones were unread.
+  const isUp = incident.progress.brokers.some(({ id, state }) => id === broker && state === 'up')
+  const replaced = isUp ? replacedLogs.flatMap(({ state, log }) => (log === null ? [] : state)) : []
+  const progress = withReplacedLogs(withoutUnknownLossesIn(incident.progress, broker, replaced), event)
   const names = new Set(progress.partitions.map(partitionName))
   const unseen = new Set(partitionsWithUnseenLogOn(progress, broker).map(partitionName))
   const hasUnseenDeletion = ({ state, log }: DiskLog): boolean =>
@@ -107,7 +110,7 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
       }
     },
   )
-  const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
+  const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state])).concat(replaced)
   const hasLostData = isAnyLogDirDeclaredLost(incident, event)
   const remembered = {
     ...withLogsMarkedRead(incident, broker, whole),
@@ -238,11 +241,15 @@ export function withMountUnasked(remembered: Incident['remembered'], broker: num
   return declarations === undefined ? remembered : { ...remembered, declarations }
 }
 
-export function withoutUnknownLossOnBroker(
-  watched: WatchedPartition,
-  broker: number,
-  progress: Progress,
-): WatchedPartition {
+/** The incident state once these logs of the broker have been read or saved whole. */
+export function withoutUnknownLossesIn(progress: Progress, broker: number, logs: readonly TopicPartition[]): Progress {
+  const names = new Set(logs.map(partitionName))
+  const settled = (watched: WatchedPartition): WatchedPartition =>
+    names.has(partitionName(watched)) ? withoutUnknownLossOnBroker(watched, broker, progress) : watched
+  return names.size === 0 ? progress : { ...progress, partitions: progress.partitions.map(settled) }
+}
+
+function withoutUnknownLossOnBroker(watched: WatchedPartition, broker: number, progress: Progress): WatchedPartition {
   if (!isUntruncated(progress, broker)) return watched
   return { ...watched, unknownLosses: lossesLeftBy(watched, (id) => id === broker) }
 }

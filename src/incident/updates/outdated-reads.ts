@@ -19,6 +19,7 @@ import {
 } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
 import { EPOCHS_OF_A_LEADERSHIP } from './observe-brokers.js'
+import { servesLog, withDiskLogsReplaced } from './replaced-logs.js'
 
 /**
  * Invalidates what was read on the disks of brokers that have run since. A running broker can truncate or extend its
@@ -45,14 +46,20 @@ export function withoutOutdatedDiskReads(before: Incident, after: Incident, read
   )
   const outdated = [...read.filter(isBack), ...unseen]
   const ran = new Set(outdated.map(({ broker }) => broker))
+  const runsOnWithFailedDir = (id: number): boolean =>
+    !ran.has(id) &&
+    progress.failedDirs.some(({ broker }) => broker === id) &&
+    before.progress.brokers.some((broker) => broker.id === id && broker.state === 'up')
   const partitions = progress.partitions.map((watched) => {
     if (!watched.logs.some(({ source }) => source === 'disk')) return watched
     const state = findPartition(snapshot.partitions, watched)
+    if (state === undefined) return watched
     // A broker that has left the assignment cannot have changed this log, so the read stays valid.
+    const isAssigned = (id: number): boolean => state.replicas.includes(id)
     return downgradeDiskLogs(
-      watched,
+      withDiskLogsReplaced(watched, (id) => isAssigned(id) && runsOnWithFailedDir(id) && servesLog(reading, state, id)),
       (id) =>
-        state?.replicas.includes(id) === true &&
+        isAssigned(id) &&
         (ran.has(id) || (isCountedOn(planning.brokers.get(id)) && !state.offlineReplicas.includes(id))),
     )
   })

@@ -1,18 +1,28 @@
 import { posix } from 'node:path'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import type { PartitionState } from '../../kafka/cluster/snapshot.js'
+import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { allRangesOf, rangesOf } from '../../kafka/replication/loss.js'
 import { mergeRanges, type OffsetRange } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
+import { logReadFromBroker } from '../detectors/held-logs.js'
 import type { Knowledge } from '../origin/disk-knowledge.js'
 import { changed } from '../state/change-watched.js'
 import type { IncidentEvent } from '../state/event.js'
-import type { Progress, WatchedPartition } from '../state/progress.js'
+import { logsSeenIn, type Progress, type WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
 import { withUnknownLossOn } from '../state/unknown-loss-list.js'
 
 // A replaced log is an old log in a failed directory, whose broker has created a new one in another directory. Its
 // offsets count as held, so the next reading finds those that the leader lacks.
+
+/**
+ * Whether a running broker has a log of the partition. The metadata may still list a log that the broker has created
+ * again as offline, so its own answer counts too.
+ */
+export function servesLog({ planning, logs }: Reading, state: PartitionState, broker: number): boolean {
+  if (planning.brokers.get(broker) !== 'up') return false
+  return !state.offlineReplicas.includes(broker) || logReadFromBroker(broker, logs.get(partitionName(state))) !== null
+}
 
 /**
  * Records the replaced logs that a read of a broker's disks has found, unless their leaders have all of their records.
@@ -34,14 +44,28 @@ export function withReplacedLogs(
     const { state, log, salvageable = log, ofUnknownBranch } = read
     if (salvageable === null) return withUnknownLossOn(watched, [broker], 'damaged')
     return {
-      ...watched,
+      ...withReplacedLog(watched, salvageable),
       ...(ofUnknownBranch && { ofUnknownBranch: mergeRanges(ofUnknownBranch.concat(watched.ofUnknownBranch ?? NONE)) }),
       state: watched.state ?? state,
-      replacedLogs: [...(watched.replacedLogs ?? NONE).filter((other) => other.broker !== broker), salvageable],
-      held: mergeRanges(watched.held.concat(rangesOf(salvageable))),
     }
   })
   return { ...progress, partitions }
+}
+
+/** Turns the logs that were read in a failed directory into replaced ones, once their broker serves new ones. */
+export function withDiskLogsReplaced(
+  watched: WatchedPartition,
+  servesNewLog: (broker: number) => boolean,
+): WatchedPartition {
+  const old = watched.logs.filter(({ source, log }) => source === 'disk' && servesNewLog(log.broker))
+  if (old.length === 0) return watched
+  const logs = watched.logs.filter((seen) => !old.includes(seen))
+  return logsSeenIn({ logs: old }).reduce(withReplacedLog, { ...watched, logs })
+}
+
+function withReplacedLog(watched: WatchedPartition, log: ReplicaLog): WatchedPartition {
+  const others = (watched.replacedLogs ?? NONE).filter(({ broker }) => broker !== log.broker)
+  return { ...watched, replacedLogs: [...others, log], held: mergeRanges(watched.held.concat(rangesOf(log))) }
 }
 
 /** Forgets the replaced logs of the brokers that run without a failed directory, since Kafka does not start with them. */

@@ -2,6 +2,7 @@ import type { Assessment } from '../../../assessment/assessment.js'
 import { partitionsText } from '../../../assessment/steps/words.js'
 import type { Inspection } from '../../../disks/inspection/inspection.js'
 import { brokerDisksLookup } from '../../../incident/disks/disks.js'
+import { servesLog } from '../../../incident/updates/replaced-logs.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { pathOnHost } from '../../../lib/files/host-path.js'
@@ -20,13 +21,12 @@ export function splitOffReplacedLogs(
   replicas: readonly ReplicaFolders[],
 ): { readonly own: readonly ReplicaFolders[]; readonly replaced: readonly ReplicaFolders[] } {
   const { broker } = inspection
-  const isUp = assessment.reading.planning.brokers.get(broker) === 'up'
   const isNewLogUnread = unreadNewLogTest(assessment, inspection)
   const own: ReplicaFolders[] = []
   const replaced: ReplicaFolders[] = []
   for (const replica of replicas) {
     const { state, current } = replica
-    const isServed = isUp && !state.offlineReplicas.includes(broker)
+    const isServed = servesLog(assessment.reading, state, broker)
     const areAllOld = isServed || isNewLogUnread(replica)
     const old = areAllOld ? current : current.slice(1)
     if (old.length > 0) replaced.push({ state, current: old, rejected: [], aside: [] })
