@@ -182,6 +182,7 @@ export default defineConfig({
           ...TRANSFORM_CACHE,
           disableConsoleIntercept: true,
           testTimeout: 900_000,
+          hookTimeout: 600_000,
           fileParallelism: false,
         },
       },
