@@ -74,7 +74,7 @@ export interface Replica extends ReplicaOrigin {
   readonly awaitsRepair: boolean
 }
 
-export interface ReplacedLog extends Pick<Replica, 'broker' | 'passedByRetention' | 'leftBehind' | 'source'> {
+interface ReplacedLog extends Pick<Replica, 'broker' | 'passedByRetention' | 'leftBehind' | 'source'> {
   readonly held: ReplicaLog
 }
 

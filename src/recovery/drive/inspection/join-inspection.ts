@@ -32,7 +32,7 @@ import {
   replicaFoldersIn,
 } from './loaded-logs.js'
 import { whyInspectionIsOutdated } from './outdated-inspection.js'
-import { replacedLogsText, splitOffReplacedLogs } from './replaced-logs.js'
+import { replacedLogsText, splitOffReplacedLogs } from './replaced-folders.js'
 
 const AHEAD_OF_CONTROLLERS =
   'its newest records are from a leader that the controllers do not know, as after their restore from a backup. Once they are saved, compare them with the topic (salvage show), and replay them with salvage produce if it lacks them'
