@@ -98,7 +98,8 @@ it('stops a Kafka whose start script has ignored the signal of the hold', async 
   await ns.kubectl('wait', 'pod/kafka-0', '--for=jsonpath={.status.phase}=Running', '--timeout=10m')
   const { change, stateOf } = await newRun(ns.name)
   await change('hold', 0)
-  expect(await stateOf(0)).toMatchObject({ phase: 'stopped', lastExit: { status: 143, event: null } })
+  const printed = await ns.kubectl('logs', 'kafka-0', '--container=kafka', '--tail=40')
+  expect(await stateOf(0), printed).toMatchObject({ phase: 'stopped', lastExit: { status: 143, event: null } })
 })
 
 it('relays connections to a port in a pod byte for byte, and closes them there', async () => {
