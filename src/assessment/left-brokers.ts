@@ -70,7 +70,7 @@ function goneDirTexts({ reading, incident, choices, steps, replacements }: Asses
     return [`Remove the gone directories from log.dirs of ${brokerList(brokers)} before the next start.`]
   return [
     noRoomText(replacements) ?? `Replicas are left in the gone directories of ${brokerList(brokers)}.`,
-    'Add a broker, or declare those directories emptied, so that recover restarts their broker.',
+    `Add a broker. Or restart with a new disk, or without the directory: for that, run "declare --broker ${brokers[0]} --disks emptied --log-dir DIR", and then recover.`,
   ]
 }
 
