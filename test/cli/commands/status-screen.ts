@@ -35,7 +35,7 @@ export async function expectOneScreenThroughout(name: string, ...connection: rea
     seen.add(id)
     const text = unwrapped(await screen())
     // A wait can end between the two readings, and so can moves that Kafka has begun.
-    const isUnderWay = action.kind === 'replicate' && action.moves.some(({ isBegun }) => isBegun)
+    const isUnderWay = action.kind === 'replicate' && action.moves.every(({ isBegun }) => isBegun)
     if (kind !== 'wait' && !isUnderWay) {
       expect(text).toContain(`DO NOW ${title}`)
       expect(text.replaceAll(folder, '')).toMatch(/DO NOW .*kafka-recovery\.js \\ recover [^A-Z]*$/)
