@@ -18,6 +18,9 @@ import { contextOf, runInProcess } from './in-process.js'
 
 type Result = Awaited<ReturnType<typeof runInProcess>>
 
+/** `readNextStep` reads the cluster again. The walk still takes `step`. */
+type BeforeStep = (step: Step, readNextStep: () => Promise<Step | undefined>) => Promise<boolean>
+
 /** A simulated cluster with a state folder of its own, and the command line in this process. */
 export interface Played {
   readonly simulator: RunningSimulator
@@ -32,7 +35,7 @@ export interface Played {
   /** Runs a command with another state folder, so that this incident state does not learn of it. */
   runAsColleague(...args: readonly string[]): Promise<Result>
   /** Does the steps as the demo's operator, and returns what the walk said. `before` may end it by returning false. */
-  walk(before?: (step: Step) => Promise<boolean>, operator?: Partial<Operator>): Promise<string>
+  walk(before?: BeforeStep, operator?: Partial<Operator>): Promise<string>
   /** Takes only the next step, as Enter does in the console. */
   enter(operator: Partial<Operator>, profile?: string): Promise<StepAttemptResult>
   /** Does the steps by Auto. `profile`: connects by this saved profile. */
@@ -115,11 +118,14 @@ export async function played(given: object, ...connection: readonly string[]): P
     },
     walk: (before = async () => true, operator = {}) =>
       driving(operator, async (driver, session, said) => {
+        const readNextStep = async () => (await session.read()).assessment.steps[0]
         for (;;) {
           const reading = await session.read()
           const [step] = reading.assessment.steps
           const goesOn =
-            step !== undefined && (await before(step)) && (await driver.takeStep(step, reading)).turn === 'next'
+            step !== undefined &&
+            (await before(step, readNextStep)) &&
+            (await driver.takeStep(step, reading)).turn === 'next'
           if (!goesOn) return said.join('\n')
         }
       }),

@@ -1,4 +1,5 @@
 import { expect, onTestFinished } from 'vitest'
+import type { Step } from '../../../src/assessment/steps/step.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { wrapLine } from '../../../src/views/lines.js'
 import { played, unwrapped } from '../played.js'
@@ -29,17 +30,20 @@ export async function expectOneScreenThroughout(name: string, ...connection: rea
     expect(stdout.split('\n').filter((line) => line.length > 80 && !line.includes(LONG_PATH))).toEqual([])
     return stdout
   }
-  const seen = new Set<string>()
-  await walk(async ({ id, kind, title, action }) => {
-    if (seen.has(id)) return true
-    seen.add(id)
+  // Replicas catch up in the background, so a move can end between two readings and change the step's title. The screen
+  // is then taken again, until the readings before and after it have the same step.
+  const expectShown = async (step: Step | undefined, readNextStep: () => Promise<Step | undefined>): Promise<void> => {
     const text = unwrapped(await screen())
-    // A wait can end between the two readings, and so can moves that Kafka has begun.
-    const isUnderWay = action.kind === 'replicate' && action.moves.every(({ isBegun }) => isBegun)
-    if (kind !== 'wait' && !isUnderWay) {
-      expect(text).toContain(`DO NOW ${title}`)
-      expect(text.replaceAll(folder, '')).toMatch(/DO NOW .*kafka-recovery\.js \\ recover [^A-Z]*$/)
-    }
+    if (step === undefined || step.kind === 'wait') return
+    const after = await readNextStep()
+    if (after?.title !== step.title) return expectShown(after, readNextStep)
+    expect(text).toContain(`DO NOW ${step.title}`)
+    expect(text.replaceAll(folder, '')).toMatch(/DO NOW .*kafka-recovery\.js \\ recover [^A-Z]*$/)
+  }
+  const seen = new Set<string>()
+  await walk(async (step, readNextStep) => {
+    if (!seen.has(step.id)) await expectShown(step, readNextStep)
+    seen.add(step.id)
     return true
   })
   expect(seen.size).toBeGreaterThan(0)
