@@ -140,7 +140,7 @@ export function stepTitleAndReason(
       return {
         title: `Restore full replication of ${names}.`,
         reason:
-          'They have replicas on brokers that will not return, so other brokers copy them. If a new broker will take an old id, declare that broker emptied instead.',
+          'Other brokers replace the replicas on brokers that will not return. If a new broker will take an old id, declare that broker emptied instead.',
       }
     case 'unthrottle':
       return {
