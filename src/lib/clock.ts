@@ -1,3 +1,5 @@
+export const DAY_MS = 86_400_000
+
 /** The source of time. Tests supply their own, so that they never have to wait. */
 export interface Clock {
   /** Milliseconds that never run backwards, for deadlines. */

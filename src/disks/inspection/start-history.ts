@@ -1,3 +1,4 @@
+import { DAY_MS } from '../../lib/clock.js'
 import { hasPhrase as has, parseServerLog, type ServerLogEntry } from './log-formats.js'
 import {
   endsWhileLoading,
@@ -20,7 +21,6 @@ export interface LoggedRun {
   readonly failure: StartFailure | null
 }
 
-const DAY_MS = 86_400_000
 /** A broker that crashes this soon after its launch has failed to start, even if it has served for a moment. */
 const SHORT_RUN_MS = 120_000
 const RECOVERING_PARTITION = /partition=(?!__cluster_metadata).*Recovering unflushed segment/

@@ -10,6 +10,7 @@ import { showsOriginalStart } from '../origin/log-origin.js'
 import type { DeletionEvidence, ServedAgain } from '../state/findings.js'
 import { type Incident, logsSeenIn, type Progress, type WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
+import { withLeftBehind } from './ledger.js'
 
 // DeleteRecords and retention reach only the replicas that run, and a kill can undo them. Example: broker 1 deletes up
 // to offset 890 and dies. The stale broker 2 is elected with 0-299, and serves those again. Offsets 300-899 are saved
@@ -44,11 +45,9 @@ export function withDeletions(
   const deletionEvidence = evidenceWith(after, witnesses, logs, reported)
   const leader = read.find(({ broker }) => broker === state.leader)
   const servedAgain = leader === undefined ? after.servedAgain : servedAgainBy(leader, deleted, deletionEvidence)
-  const ofUnknownBranch = mergeRanges(leftBehindAtTakeover(before, state, leader).concat(after.ofUnknownBranch ?? NONE))
-  const { servedAgain: _, ...rest } = after
+  const { servedAgain: _, ...rest } = withLeftBehind(after, leftBehindAtTakeover(before, state, leader))
   return {
     ...rest,
-    ...(ofUnknownBranch.length > 0 && { ofUnknownBranch }),
     ...(deleted.length > 0 && { deleted }),
     ...(deletionEvidence && { deletionEvidence }),
     ...(servedAgain && { servedAgain }),

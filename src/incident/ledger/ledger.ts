@@ -95,6 +95,12 @@ export function leftBehindIn({ ofUnknownBranch = NONE, cut }: WatchedPartition):
   return withoutRanges(ofUnknownBranch, cut)
 }
 
+/** Adds offsets to those of `leftBehindIn`. */
+export function withLeftBehind(watched: WatchedPartition, ranges: readonly OffsetRange[] = NONE): WatchedPartition {
+  if (ranges.length === 0) return watched
+  return { ...watched, ofUnknownBranch: mergeRanges(ranges.concat(watched.ofUnknownBranch ?? NONE)) }
+}
+
 /** The truncated offsets that a save has preserved, whether or not they were replayed. */
 export function preservedIn({ replayed, deleted, expired, saved, replayedElsewhere }: Ledger): readonly OffsetRange[] {
   return replayed.concat(deleted, expired, saved, replayedElsewhere)

@@ -18,7 +18,7 @@ import {
   type WatchedPartition,
 } from '../state/progress.js'
 import { isPending, type Truncation } from '../state/truncation.js'
-import { isOfLog, lossesLeftBy, lossListOf } from '../state/unknown-loss-list.js'
+import { isOfLog, lossListOf, withLossesSettled } from '../state/unknown-loss-list.js'
 import { openFindingsOf, withoutFindings } from './replica-checks.js'
 import { isInTotals } from './totals.js'
 
@@ -118,15 +118,10 @@ export function withEarlierDoubtsSettled(
 ): Progress {
   const { earlier } = progress
   if (earlier === undefined || !isUntruncated(progress, broker)) return progress
-  const names = new Set(logs.map(partitionName))
-  const settled = (watched: WatchedPartition): WatchedPartition =>
-    names.has(partitionName(watched))
-      ? { ...watched, unknownLosses: lossesLeftBy(watched, (id) => id === broker) }
-      : watched
   return {
     ...progress,
     earlier: earlier.map((one) =>
-      hasStayedDown(one, broker) ? { ...one, partitions: one.partitions.map(settled) } : one,
+      hasStayedDown(one, broker) ? { ...one, partitions: withLossesSettled(one.partitions, broker, logs) } : one,
     ),
   }
 }

@@ -1,4 +1,5 @@
 import { UNKNOWN_LOSS_CAUSES, type UnknownLoss, type UnknownLossCause } from '../../kafka/cluster/replica-log.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { brokersOf, isDiskLost, sharedLosses } from '../../kafka/replication/unknown-losses.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import type { RecordedLoss, UnseenElection, WatchedPartition } from './progress.js'
@@ -81,4 +82,20 @@ export function keysOfLosses({ unknownLosses }: WithLosses): UnknownLossKeys {
 /** Converts the keys of a file that was written before `unknownLosses` was stored. */
 export function lossesOfKeys({ unknownOn = NONE, lostOn = NONE }: Partial<UnknownLossKeys>): RecordedLoss[] {
   return unknownOn.map((broker) => ({ broker, cause: lostOn.includes(broker) ? 'diskLost' : 'unread' }))
+}
+
+/** The partitions without the unknown losses in these logs of the broker, which have been read whole. */
+export function withLossesSettled(
+  partitions: readonly WatchedPartition[],
+  broker: number,
+  logs: readonly TopicPartition[],
+): WatchedPartition[] {
+  const names = new Set(logs.map(partitionName))
+  return partitions.map((watched) =>
+    names.has(partitionName(watched)) ? withoutUnknownLossOn(watched, broker) : watched,
+  )
+}
+
+export function withoutUnknownLossOn(watched: WatchedPartition, broker: number): WatchedPartition {
+  return { ...watched, unknownLosses: lossesLeftBy(watched, (id) => id === broker) }
 }

@@ -13,20 +13,14 @@ import { dirsOfTarget } from '../disks/copies.js'
 import { brokerDisksLookup } from '../disks/disks.js'
 import { partitionsWithUnseenLogOn } from '../disks/unseen-logs.js'
 import { withDeletionsOnDisk } from '../ledger/deletions.js'
+import { withLeftBehind } from '../ledger/ledger.js'
 import { originAfterSighting } from '../origin/log-origin.js'
 import { withEarlierDoubtsSettled } from '../outcome/earlier-incidents.js'
 import { changed } from '../state/change-watched.js'
 import type { DiskLog, IncidentEvent } from '../state/event.js'
 import { changedNodes } from '../state/node-records.js'
-import {
-  type HandledDisk,
-  type Incident,
-  isTornOrDamaged,
-  isUntruncated,
-  type Progress,
-  type WatchedPartition,
-} from '../state/progress.js'
-import { isUnknownOn, lossesLeftBy, withUnknownLossOn } from '../state/unknown-loss-list.js'
+import { type HandledDisk, type Incident, isTornOrDamaged, isUntruncated, type Progress } from '../state/progress.js'
+import { isUnknownOn, withLossesSettled, withoutUnknownLossOn, withUnknownLossOn } from '../state/unknown-loss-list.js'
 import { withReplacedLogs } from './replaced-logs.js'
 
 /** Whether the incident state holds an inspection of the broker's disks, and the broker has not run since. */
@@ -93,17 +87,17 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
       const isPassedOver =
         isUnknownOn(watched, broker) &&
         !watched.logs.some((seen) => seen.log.broker === broker && seen.formerEnd !== undefined)
+      const isAsItFailed = isOriginal(state, log) && isUntruncated(progress, broker)
       const flags = {
         ...(isDamaged ? { isDamaged } : {}),
         ...(isPartlyChecked ? { isPartlyChecked } : {}),
         ...(salvageable ? { salvageable } : {}),
         ...(formerEnd === undefined || isPassedOver ? {} : { formerEnd }),
-        ...(isEndIntact && isOriginal(state, log) && isUntruncated(progress, broker) ? { isEndIntact } : {}),
+        ...(isEndIntact && isAsItFailed ? { isEndIntact } : {}),
       }
       const noted = unseen.has(partitionName(state)) ? withDeletionsOnDisk(watched, log, state, leaderLog) : watched
       return {
-        ...(isOriginal(state, log) ? withoutUnknownLossOnBroker(noted, broker, progress) : noted),
-        ...(ofUnknownBranch && { ofUnknownBranch: mergeRanges(ofUnknownBranch.concat(watched.ofUnknownBranch ?? [])) }),
+        ...withLeftBehind(isAsItFailed ? withoutUnknownLossOn(noted, broker) : noted, ofUnknownBranch),
         state: watched.state ?? state,
         logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk', ...flags }],
         held: mergeRanges([...watched.held, ...rangesOf(salvageable ?? log)]),
@@ -243,15 +237,8 @@ export function withMountUnasked(remembered: Incident['remembered'], broker: num
 
 /** The incident state once these logs of the broker have been read or saved whole. */
 export function withoutUnknownLossesIn(progress: Progress, broker: number, logs: readonly TopicPartition[]): Progress {
-  const names = new Set(logs.map(partitionName))
-  const settled = (watched: WatchedPartition): WatchedPartition =>
-    names.has(partitionName(watched)) ? withoutUnknownLossOnBroker(watched, broker, progress) : watched
-  return names.size === 0 ? progress : { ...progress, partitions: progress.partitions.map(settled) }
-}
-
-function withoutUnknownLossOnBroker(watched: WatchedPartition, broker: number, progress: Progress): WatchedPartition {
-  if (!isUntruncated(progress, broker)) return watched
-  return { ...watched, unknownLosses: lossesLeftBy(watched, (id) => id === broker) }
+  if (logs.length === 0 || !isUntruncated(progress, broker)) return progress
+  return { ...progress, partitions: withLossesSettled(progress.partitions, broker, logs) }
 }
 
 /** Takes these logs of the broker off the list of unread logs that must be saved before it starts. */

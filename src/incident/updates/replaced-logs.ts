@@ -5,6 +5,7 @@ import { allRangesOf, rangesOf } from '../../kafka/replication/loss.js'
 import { mergeRanges, type OffsetRange } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { logReadFromBroker } from '../detectors/held-logs.js'
+import { withLeftBehind } from '../ledger/ledger.js'
 import type { Knowledge } from '../origin/disk-knowledge.js'
 import { changed } from '../state/change-watched.js'
 import type { IncidentEvent } from '../state/event.js'
@@ -43,11 +44,7 @@ export function withReplacedLogs(
   const partitions = changed(progress, kept, (watched, { read }): WatchedPartition => {
     const { state, log, salvageable = log, ofUnknownBranch } = read
     if (salvageable === null) return withUnknownLossOn(watched, [broker], 'damaged')
-    return {
-      ...withReplacedLog(watched, salvageable),
-      ...(ofUnknownBranch && { ofUnknownBranch: mergeRanges(ofUnknownBranch.concat(watched.ofUnknownBranch ?? NONE)) }),
-      state: watched.state ?? state,
-    }
+    return { ...withLeftBehind(withReplacedLog(watched, salvageable), ofUnknownBranch), state: watched.state ?? state }
   })
   return { ...progress, partitions }
 }

@@ -8,6 +8,7 @@ import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { DAY_MS } from '../../lib/clock.js'
 
 // A log is torn if a power loss has cost it its unflushed end. Once its broker has started again, the disk is sound and
 // the log grows on. Three things can still show the tear: the server log, an inspection from before that start, and the
@@ -15,7 +16,6 @@ import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot
 
 /** The time limit for reading the replicas' logs. */
 const ANSWER_MS = 10_000
-const DAY_MS = 86_400_000
 
 export type LogsCluster = Pick<Cluster, 'readReplicaLogs'>
 
