@@ -68,9 +68,10 @@ function goneDirTexts({ reading, incident, choices, steps, replacements }: Asses
   if (brokers.length === 0) return []
   if (replacements === undefined)
     return [`Remove the gone directories from log.dirs of ${brokerList(brokers)} before the next start.`]
+  const declare = `declare --broker ${brokers.length === 1 ? brokers[0] : 'ID'} --disks emptied --log-dir DIR`
   return [
     noRoomText(replacements) ?? `Replicas are left in the gone directories of ${brokerList(brokers)}.`,
-    `Add a broker. Or restart with a new disk, or without the directory: for that, run "declare --broker ${brokers[0]} --disks emptied --log-dir DIR", and then recover.`,
+    `Add a broker. Or restart with a new disk, or without the directory: for that, run "${declare}", and then recover.`,
   ]
 }
 

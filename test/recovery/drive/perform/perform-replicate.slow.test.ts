@@ -269,6 +269,21 @@ test('the replicas of a gone directory move, and its broker keeps running', asyn
   expect([rack.replicasOf('pair'), rack.replicasOf('lone').includes(4)]).toEqual([[3, 5], false])
 })
 
+test.each([
+  [[6], 'broker 6', '6'],
+  [[5, 6], 'brokers 5 and 6', 'ID'],
+])('replicas that no broker can take from a gone directory of %j get their way out', async (failed, named, id) => {
+  const rack = await lostRack([topicOn('wide', [3, 4, 5, 6])], { brokers: 6, hasSecondDisk: true })
+  for (const broker of failed) await rack.simulator.apply({ failLogDir: { broker, path: '/d' } })
+  const { text } = await rack.run('recover', '--yes', '--disks', failed.map((broker) => `${broker}=gone`).join())
+  expect(text).toContain(`Replicas are left in the gone directories of ${named}.`)
+  expect(text).toContain(`run "declare --broker ${id} --disks emptied --log-dir DIR"`)
+
+  for (const broker of failed)
+    await rack.run('declare', '--broker', `${broker}`, '--disks', 'emptied', '--log-dir', '/d')
+  expect((await rack.run('status')).text).toMatch(/DO NOW (Stop|Restart) broker [56]/)
+})
+
 test('in one batch, only the partitions that take writes are throttled', async () => {
   const rack = await lostRack([ledger(100 * MIB), payments(100 * MIB)])
   await rack.recover('--step', 'reassign', '--skip')
