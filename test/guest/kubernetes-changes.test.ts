@@ -99,7 +99,9 @@ it('stops a Kafka whose start script has ignored the signal of the hold', async 
   const { change, stateOf } = await newRun(ns.name)
   await change('hold', 0)
   const printed = await ns.kubectl('logs', 'kafka-0', '--container=kafka', '--tail=40')
-  expect(await stateOf(0), printed).toMatchObject({ phase: 'stopped', lastExit: { status: 143, event: null } })
+  // A JVM that gets SIGTERM while it initializes prints this error, and exits with status 1.
+  const status = printed.includes('java.lang.InternalError: Bad level') ? 1 : 143
+  expect(await stateOf(0), printed).toMatchObject({ phase: 'stopped', lastExit: { status, event: null } })
 })
 
 it('relays connections to a port in a pod byte for byte, and closes them there', async () => {

@@ -30,6 +30,8 @@ const LAUNCH_FAILURES = [
   /^Command \[.*\] FAILED|^\S+: .*\bjava: (not found|No such file)/,
   /^Exception in thread "main" .*Invalid cluster\.id/,
 ]
+/** A JVM that gets a stop signal while it initializes reports a launch failure with this error, although nothing has failed. */
+const SIGNALLED_JVM = /^java\.lang\.InternalError: Bad level/
 /** The JVM prints this after the line that gives the reason. */
 const NO_JVM = /^Error: Could not create the Java Virtual Machine/
 /**
@@ -66,7 +68,7 @@ export function parseServerLog(log: string): ParsedServerLog {
     if (entry !== null || (last !== undefined && STACK_FRAME.test(line))) output = []
     else if (!isRoutine && !isOfEntry && !STACK_FRAME.test(line)) output.push(line)
   }
-  return { entries, output }
+  return { entries: entries.filter((entry) => !(entry.isLaunchFailure && hasPhrase(SIGNALLED_JVM)(entry))), output }
 }
 
 function entryBegunBy(line: string, previousOutput: string | undefined): ServerLogEntry | null {

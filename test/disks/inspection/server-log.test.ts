@@ -45,6 +45,12 @@ const FAILED = readdirSync(LOGS).flatMap((folder) =>
     .flatMap((name) => (name === 'good-start' ? [] : [[`${folder}/${name}`, CAUSES[name]!] as const])),
 )
 const GOOD = logOf('4.4.0/good-start')
+/** Java 25 prints this, and exits with status 1, if SIGTERM arrives while it initializes. */
+const SIGNALLED_JVM = `Error occurred during initialization of VM
+java.lang.InternalError: Bad level: 2
+\tat jdk.internal.misc.VM.initLevel(java.base@25.0.3/VM.java:64)
+\tat java.lang.System.initPhase2(java.base@25.0.3/System.java:1941)
+`
 
 const TIME = '2026-01-01T10:00:00.123456789Z'
 const COLLECTORS: Readonly<Record<string, (line: string) => string>> = {
@@ -80,6 +86,13 @@ describe.each(FAILED)('the log %s', (name, cause) => {
   test('counts only if it is the last start attempt', () => {
     for (const [earlier] of FAILED) expect(causeOf(logOf(earlier) + log), earlier).toBe(causeOf(log))
     expect(causeOf(log + GOOD)).toBeNull()
+  })
+
+  test('stays the cause if a stop signal has interrupted the next JVM', () => {
+    for (const wrap of [(line: string) => line, ...Object.values(COLLECTORS)]) {
+      const last = lastStartInServerLog(`${(log + SIGNALLED_JVM).trimEnd().split('\n').map(wrap).join('\n')}\n`)
+      expect(last).toMatchObject({ cause: causeOf(log), failureIfRetried: lastStartInServerLog(log)?.failureIfRetried })
+    }
   })
 })
 
