@@ -323,7 +323,7 @@ async function oneStep(
     }
     reading = await session.read()
   }
-  return { lastAssessed: reading, turn: 'next' }
+  return { lastAssessed: (await driver.deleteNeedlessSaves(reading)) ? await session.read() : reading, turn: 'next' }
 }
 
 function hasFailed({ performed }: Driver<SessionRead>): boolean {

@@ -116,6 +116,15 @@ export class Driver<R extends AssessedCluster> {
   }
 
   /**
+   * Deletes the precautionary saves if no step is left, and returns whether the incident state has changed. The `run`
+   * methods do that themselves. A caller of `takeStep` or `skip` does it after its last step.
+   */
+  async deleteNeedlessSaves(assessed: R): Promise<boolean> {
+    const { assessment } = assessed
+    return assessment.steps.length === 0 && deleteNeedlessSaves(assessment, this.#run.stepPortsAt(assessed))
+  }
+
+  /**
    * Awaits a whole run. After a failed step or an error, the nodes that it has stopped are still held, so that their
    * supervisors cannot restart them. The operator is then offered to release them.
    */
@@ -141,8 +150,7 @@ export class Driver<R extends AssessedCluster> {
     const { assessment } = assessed
     const step = choose(assessment)
     if (await this.#run.saves.settleBefore(step)) return goOn()
-    if (assessment.steps.length === 0 && (await deleteNeedlessSaves(assessment, this.#run.stepPortsAt(assessed))))
-      return goOn()
+    if (await this.deleteNeedlessSaves(assessed)) return goOn()
     if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
     if (undoesOwnStart(step, this.performed)) return this.#endAfterFailedStart(step, assessed)
     const attempt = await turnAt(step, assessed)

@@ -51,6 +51,13 @@ test('a precaution is deleted once the in-sync replicas hold it, and the summary
   expect((await night.run('status', '--exit-code')).exit).toBe(0)
 })
 
+test.each([[['--yes']], [['--skip']]])('a precaution is deleted also if --step %j ends the recovery', async (flags) => {
+  const { night, folder } = await savedBeforeStart({ orders: 60, torn: 40 })
+  expect(readdirSync(folder)).toContain('orders-0')
+  expect(unwrapped((await night.run('recover', '--step', 'produce', ...flags)).stdout)).toContain('No step is left')
+  expect((await readManifest(folder)).files.map(({ topic }) => topic)).toEqual(['torn'])
+})
+
 test('the records of a partition that has needed some of them stay, in a salvage that still opens', async () => {
   const { night, folder } = await savedBeforeStart({ orders: 60, torn: 40 })
   await night.run(...RECOVER)
