@@ -2,7 +2,7 @@ import type { TopicPartition } from '../../src/kafka/cluster/snapshot.js'
 import { addTo } from '../../src/lib/groups.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import type { NamedOffsets } from '../views/printed-summary.js'
-import { lostEntirelyEarlier } from '../views/printed-summary.js'
+import { uncountedLossesEarlier } from '../views/printed-summary.js'
 import { type Account, accountOf, differencesFromRows, differencesOfRecover } from './account.js'
 import { Books } from './books.js'
 import { canMount, type Incident } from './incident.js'
@@ -238,7 +238,7 @@ export class Oracle {
       ]),
     )
     // A broker that dies after the last step of an outage begins a second incident.
-    for (const name of lostEntirelyEarlier(ending.printed)) covered.set(name, Number.POSITIVE_INFINITY)
+    for (const name of uncountedLossesEarlier(ending.printed)) covered.set(name, Number.POSITIVE_INFINITY)
     for (const [record, { kind, rule, brokers, operator }] of this.#lost) {
       if (rule === 'forbidden') continue
       const left = covered.get(partitionOf(record)) ?? 0

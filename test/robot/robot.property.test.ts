@@ -78,6 +78,7 @@ test.each(
     ['a broker returns by itself after a question about another one', 1064],
     ['the state folder is lost while a node runs as a controller only', 191],
     ['a broker dies after the last step of an outage that has lost a partition', 787],
+    ['a broker dies after the last step of an outage with an unknown loss', 1531],
     ['a run is killed after its throttles are set, and Kafka finishes the moves', 483],
   ]),
 )('the steps recover an incident in which %s', async (_, seed) => {

@@ -250,10 +250,19 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
   }
 }
 
-/** The partitions that the output calls lost entirely in an earlier incident. */
-export function lostEntirelyEarlier(output: string): string[] {
-  const earlier = new RegExp(`From the earlier incident that ended at .{19} UTC: LOST ENTIRELY: ${NAMES}`, 'g')
-  return [...output.replace(/\s+/g, ' ').matchAll(earlier)].flatMap(({ groups }) => groups!.names!.split(/ (?:and )?/))
+/** The partitions that the output calls lost entirely, or whose loss it calls unknown, in an earlier incident. */
+export function uncountedLossesEarlier(output: string): string[] {
+  const earlier = output
+    .replace(/\s+/g, ' ')
+    .split(/From the earlier incident that ended at .{19} UTC: /)
+    .slice(1)
+  const forms = [
+    `LOST ENTIRELY: ${NAMES}`,
+    ...FORMS.Unknown!.flatMap(([key, form]) => (key === 'unknown' ? `Unknown: ${form}` : [])),
+  ]
+  return earlier.flatMap((text) =>
+    forms.flatMap((form) => text.match(`^${form}`)?.groups?.names?.split(/ (?:and )?/) ?? []),
+  )
 }
 
 /** The figures at the top that do not follow from the statements below them. */
