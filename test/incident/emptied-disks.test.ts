@@ -144,3 +144,18 @@ test('no command reports the total loss of a partition whose other replicas are 
   expect(said[2]).toContain('1/1')
   expect(said.join()).not.toMatch(/\bALL\b/)
 })
+
+test.each([5, 7, 8, 30])(
+  'a declared leader that has led on its new disk since epoch 5 is stopped in epoch %i, before the old log can follow it',
+  async (leaderEpoch) => {
+    const { run, json } = await onePartition(
+      { 1: logTo(2, { 5: 0 }), 3: logTo(20) },
+      { state: { leader: 1, leaderEpoch, isr: [1], elr: [], lastKnownElr: [] }, down: { 3: 'kill' } },
+    )
+    await run('declare', '--broker', '1', '--disks', 'emptied')
+    await run('declare', '--broker', '3', '--disks', 'intact')
+    const { steps } = await json('status')
+    const changes = steps.filter(({ kind }) => ['stop', 'start', 'giveUp'].includes(kind))
+    expect(changes[0]).toMatchObject({ kind: 'stop', broker: 1 })
+  },
+)

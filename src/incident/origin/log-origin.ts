@@ -195,7 +195,7 @@ function fitsDeclaredLoss(
   log: ReplicaLog,
   state: PartitionState,
   watched: WatchedPartition | undefined,
-  { declared }: OriginSigns,
+  { declared, configOf }: OriginSigns,
 ): boolean {
   const {
     broker,
@@ -205,8 +205,16 @@ function fitsDeclaredLoss(
   // The partition was seen with records of an epoch that is older than anything in this log.
   const lacksHistory =
     beginsAgain(log, firstEpoch) && watched !== undefined && olderThan(firstEpoch, watched.held).length > 0
-  // A leader without that proof is judged by `findEmptiedLeaders`, whose verdict arrives here as a sighting.
-  if (state.leader !== null) return lacksHistory && state.leader === broker && declared.emptied.has(broker)
+  const isCompared = (id: number): boolean => watched?.logs.some((seen) => seen.log.broker === id) === true
+  if (state.leader !== null) {
+    // `findEmptiedLeaders` judges the other leaders, and its verdict arrives here as a sighting. It takes a log for an old
+    // one after a few epochs, so the declaration has to count by itself. Example: broker 1 has led alone on its new disk
+    // since epoch 5, and a restart has raised the epoch to 8. The unread broker 3 would still truncate to that log.
+    const mayWipeUnreadLog =
+      isSoleIsrLeaderWithSuspectLog(log, state, configOf(state)) &&
+      state.replicas.some((id) => id !== broker && !isCompared(id))
+    return state.leader === broker && declared.emptied.has(broker) && (lacksHistory || mayWipeUnreadLog)
+  }
   if (first === undefined) return isEmptyLog(log) && declared.emptied.has(broker)
   const isOfEmptied = ({ log: other }: SeenLog): boolean =>
     declared.emptied.has(other.broker) && other.epochs[0]?.epoch === firstEpoch
@@ -216,7 +224,6 @@ function fitsDeclaredLoss(
     isLateEnoughToBeEmptied(firstEpoch) && firstRecordEpochKind(firstEpoch, state.leaderEpoch - 1) !== 'older'
   if (!beginsLate) return false
   if (lacksHistory) return state.replicas.some((id) => declared.emptied.has(id))
-  const isCompared = (id: number): boolean => watched?.logs.some((seen) => seen.log.broker === id) === true
   return isLateLogOfLostDisk(broker, state, declared, isCompared)
 }
 
