@@ -86,6 +86,14 @@ test.each(
   expect(failures, story).toEqual([])
 })
 
+test.each([
+  ['the other disk was only inspected on its host', 751, 2],
+  ['it has restarted since its first record', 1533, 1],
+])('an emptied leader is stopped before any record is given up, also if %s', async (_, seed, broker) => {
+  const { story } = await runRobot(await incidentOf(seed), modelProgram)
+  expect(story.match(/^step \d+: (Stop broker \d+|Give up)/m)?.[1], story).toBe(`Stop broker ${broker}`)
+})
+
 function expectNoNews(survey: Survey, rates: ExcuseRates): void {
   expect(survey.unexpected, 'the seeds whose result differs from known-failures.ts').toEqual([])
   // Seeds that were picked by hand are no sample, so no rate applies to them.

@@ -132,9 +132,10 @@ export function possiblyEmptiedBrokers(
   const { state, replicas, isDoubtful } = partition
   if (!isDoubtful) return []
   const suspects = replicas.filter(({ broker, access }) => access === 'live' && hasRole(broker, state))
-  // The question also matters if a stopped broker's disk was read, and has records that one of these brokers lacks.
+  // The question also matters if a stopped broker's disk has records that one of these brokers lacks, whether it was read
+  // here or inspected on its host.
   const holdsMore = (holder: Replica): boolean =>
-    holder.source === 'disk' &&
+    holder.source !== 'broker' &&
     mayReturnWithRecords(holder) &&
     suspects.some(({ log }) => log !== null && lacksRecordsOf(log, holder))
   // A leader that takes writes in a directory without old records is asked about at once, beside the stopped brokers.
