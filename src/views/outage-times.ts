@@ -55,7 +55,7 @@ export function closingTimeFacts({ startedAt, outages, recordWindows }: Times): 
     const written = windowText(widestWindow(some), timeText)
     return [
       'To resend',
-      `${listText(some.flatMap(partitionNames), TOPICS_NAMED)}: records written ${written} (UTC). Resending may duplicate some.`,
+      `${listText(some.flatMap(partitionNames), TOPICS_NAMED)}: records written ${written} (UTC)`,
       'warning',
     ]
   })

@@ -45,7 +45,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
     'Saved      12 of them',
     'Lost       unknown in payments-0',
     'Not read   logs on broker 3',
-    'To resend  payments-0: records written at an unknown time (UTC). Resending may duplicate some.',
+    'To resend  payments-0: records written at an unknown time (UTC)',
     'Replayed: 8 records.',
     'Not saved yet: 8 offsets of orders-0 payments-0, last seen in offline replicas on broker 2.',
     'Not replayed: 4 saved offsets of orders-0 payments-0 (no replay has sent them).',

@@ -163,12 +163,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   Proven: [['proven', String.raw`no acknowledged record \(acks=all\) was lost in ${NAMES} \(.*?\)`]],
   Offline: [['other', `.+: ${PERIOD}`]],
   'No writes': [['other', `.+: ${PERIOD}`]],
-  'To resend': [
-    [
-      'other',
-      String.raw`.+: records written (?:from|any time before|at an unknown time)[\w :-]* \(UTC\)\. Resending may duplicate some\.`,
-    ],
-  ],
+  'To resend': [['other', String.raw`.+: records written (?:from|any time before|at an unknown time)[\w :-]* \(UTC\)`]],
   'Tiered storage': [['other', '.*']],
   Consumers: [['other', '.*']],
 }
