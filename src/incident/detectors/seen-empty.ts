@@ -80,7 +80,8 @@ export function seenEmptyLogLookup(
 export function withLossesMarkedReported(
   seen: readonly BrokerSeenEmpty[],
   epochs: ReadonlyMap<string, number>,
-): BrokerSeenEmpty[] {
+): readonly BrokerSeenEmpty[] {
+  if (epochs.size === 0) return seen
   const mark = (log: SeenEmptyPartition): SeenEmptyPartition => {
     const lossKnownEpoch = epochs.get(partitionName(log))
     return lossKnownEpoch === undefined ? log : { ...log, lossKnownEpoch }

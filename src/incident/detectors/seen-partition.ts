@@ -49,7 +49,7 @@ export const seenEmptyPartitionSchema = partitionAtEpochSchema.extend({
   unsure: z.literal(true).exactOptional(),
   /** The controllers showed that the replica has not led since it was emptied, and must catch up before it can. */
   followsFirst: z.literal(true).exactOptional(),
-  /** The leader epoch in which the loss was reported, or accepted in an election. The loss is not reported again. */
+  /** The leader epoch in which the loss was reported, accepted in an election, or ruled out. No wipe is reported after it. */
   lossKnownEpoch: z.number().exactOptional(),
 })
 export type SeenEmptyPartition = ReadonlyData<z.output<typeof seenEmptyPartitionSchema>>

@@ -17,6 +17,7 @@ import { NONE } from '../../lib/shared-lists.js'
 import { withTruncations } from '../consumers/observe-truncations.js'
 import { logOfLeader } from '../detectors/held-logs.js'
 import { withWipedPartitions } from '../detectors/remembered.js'
+import { withLossesMarkedReported } from '../detectors/seen-empty.js'
 import { partitionAtEpoch, type WipedPartition } from '../detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from '../detectors/unread-disks.js'
 import { brokersWithHarmlessDamage, brokersWithHarmlessTears } from '../losses/torn-logs.js'
@@ -24,6 +25,7 @@ import { totalLossOf, unseenWipe } from '../losses/total-losses.js'
 import { leaderShortenedByCommits, passedOver } from '../losses/unknown-losses.js'
 import { leaderThatLostItsTail, unwitnessedBrokerOf, withUnwitnessedLogsDoubted } from '../losses/unwitnessed-logs.js'
 import { type Knowledge, knowledgeOf } from '../origin/disk-knowledge.js'
+import { isEmptiedLogHarmless } from '../origin/nothing-to-wipe.js'
 import { newlyWatched } from '../state/change-watched.js'
 import { type Incident, isExact, type SeenLog, type WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
@@ -51,6 +53,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
   const ledAgain: LedAgain[] = []
   const shortened = new Set<number>()
   const unused = new Set<string>()
+  const harmless = new Map<string, number>()
   const watched = new Map<string, WatchedPartition>()
   let isOutageNew = false
   for (const before of toWatch(progress.partitions, reading)) {
@@ -120,6 +123,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     const wipe = unseenWipe(kept, after, knowledge)
     if (wipe !== null) wiped.push(wipe)
     if (after.isUnwritten) unused.add(name)
+    if (isEmptiedLogHarmless(after, state, knowledge.origins)) harmless.set(name, state.leaderEpoch)
     if (
       after.logs.length > 0 ||
       after.replacedLogs !== undefined ||
@@ -143,8 +147,9 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     // What a known log holds is tracked offset by offset, and needs no entry here.
     return disks.isGivenUp(log) || (fate !== 'unsure' && isExact(seen, log.leaderEpoch))
   })
+  const seenEmpty = withLossesMarkedReported(remembered.seenEmpty, harmless)
   return {
-    remembered: withWipedPartitions({ ...remembered, unreadDisks }, wiped, unused),
+    remembered: withWipedPartitions({ ...remembered, seenEmpty, unreadDisks }, wiped, unused),
     progress: withUnwitnessedLogsDoubted(
       {
         ...withLedAgain(progress, ledAgain, reading),
