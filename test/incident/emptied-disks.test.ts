@@ -145,17 +145,84 @@ test('no command reports the total loss of a partition whose other replicas are 
   expect(said.join()).not.toMatch(/\bALL\b/)
 })
 
+/** The replicas in `isr` have a log that began in epoch 5, and the first of them leads. The others are down with `older`. */
+async function ledSinceEpoch5(isr: readonly number[], leaderEpoch: number, older = logTo(20)) {
+  const down = Object.fromEntries([1, 2, 3].flatMap((id) => (isr.includes(id) ? [] : [[id, 'kill']])))
+  const logs = Object.fromEntries([1, 2, 3].map((id) => [id, id in down && id !== 1 ? older : logTo(6, { 5: 0 })]))
+  const night = await onePartition(logs, {
+    state: { leader: isr[0], leaderEpoch, isr, elr: [], lastKnownElr: [] },
+    down,
+  })
+  for (const id of Object.keys(down)) await night.run('declare', '--broker', id, '--disks', 'intact')
+  const nextSteps = async (): Promise<string[]> =>
+    (await night.json('status')).steps
+      .filter(({ state }) => state !== 'done')
+      .map(({ kind, broker }) => `${kind} ${broker}`)
+  const mount = async (id: number) => {
+    const path = join(night.folder, `disk${id}`)
+    await night.simulator.writeDisk(id, '/d', path)
+    await night.run('declare', '--broker', String(id), '--disks', 'intact', '--log-dir', path)
+  }
+  return { ...night, nextSteps, mount }
+}
+
 test.each([5, 7, 8, 30])(
   'a declared leader that has led on its new disk since epoch 5 is stopped in epoch %i, before the old log can follow it',
   async (leaderEpoch) => {
-    const { run, json } = await onePartition(
-      { 1: logTo(2, { 5: 0 }), 3: logTo(20) },
-      { state: { leader: 1, leaderEpoch, isr: [1], elr: [], lastKnownElr: [] }, down: { 3: 'kill' } },
-    )
+    const { run, json, nextSteps } = await ledSinceEpoch5([1], leaderEpoch)
     await run('declare', '--broker', '1', '--disks', 'emptied')
-    await run('declare', '--broker', '3', '--disks', 'intact')
-    const { steps } = await json('status')
-    const changes = steps.filter(({ kind }) => ['stop', 'start', 'giveUp'].includes(kind))
-    expect(changes[0]).toMatchObject({ kind: 'stop', broker: 1 })
+    expect((await json('status')).alarms).toMatchObject([{ code: 'emptyLogLeads', broker: 1 }])
+    expect((await nextSteps()).find((step) => /^(stop|start|giveUp)/.test(step))).toBe('stop 1')
+  },
+)
+
+test('a broker that was declared emptied while it was down is stopped if it is found leading alone', async () => {
+  const { run, simulator, nextSteps } = await ledSinceEpoch5([1], 30)
+  await simulator.apply({ brokerDown: 1 })
+  await run('declare', '--broker', '1', '--disks', 'emptied')
+  await simulator.apply({ brokerUp: 1 })
+  expect((await nextSteps()).find((step) => /^(stop|start|giveUp)/.test(step))).toBe('stop 1')
+})
+
+test.each([
+  [[1, 2], 8],
+  [[1, 2], 30],
+  [[2, 1], 8],
+  [[2], 8],
+])(
+  'if %j may have copied an emptied log before epoch %i, the last old log is not started unread',
+  async (isr, epoch) => {
+    const { run, walk, mount, nextSteps } = await ledSinceEpoch5(isr, epoch)
+    await run('declare', '--broker', '1', '--disks', 'refilled')
+    expect((await nextSteps()).find((step) => step.endsWith(' 3'))).toBe('declare 3')
+    for (const id of [1, 3]) if (!isr.includes(id)) await mount(id)
+    await walk(async ({ kind }) => kind === 'inspect')
+    expect((await nextSteps()).find((step) => /^(stop \d|save 3|start 3)/.test(step))).toMatch(/^(stop|save)/)
+  },
+)
+
+test('an emptied broker that starts as a follower casts no doubt on a log from before the outage', async () => {
+  const { run, simulator, nextSteps } = await ledSinceEpoch5([2], 30, logTo(3, { 5: 0 }))
+  await run('declare', '--broker', '1', '--disks', 'emptied')
+  await simulator.apply({ brokerUp: 1 })
+  expect(await nextSteps()).toEqual(['start 3'])
+})
+
+test.each([
+  ['on their disks', 7, [2, 3]],
+  ['on their disks', 8, [2, 3]],
+  ['after their starts', 7, []],
+])(
+  'no wipe is reported if the other logs are read %s without an older record (epoch %i)',
+  async (_, epoch, mounted) => {
+    const night = await ledSinceEpoch5([1], epoch, logTo(3, { 5: 0 }))
+    const { run, json, simulator, mount } = night
+    await run('declare', '--broker', '1', '--disks', 'emptied')
+    for (const id of mounted) await mount(id)
+    await night.walk(async ({ kind }) => kind !== 'declare')
+    if ((await night.nextSteps())[0] === 'declare 1') await mount(1)
+    await night.walk()
+    expect(contentsOf(simulator)[0]?.logs.map(({ logEndOffset }) => logEndOffset)).toEqual([6, 6, 6])
+    expect((await json('status')).steps.map(({ kind }) => kind)).not.toContain('acknowledgeWiped')
   },
 )

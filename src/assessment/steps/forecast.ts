@@ -399,7 +399,8 @@ function afterStart(world: World, broker: number): World {
       replicas: back,
       isDoubtful,
     }
-    if (typeof state.leader === 'number') return updated(partition, ledBy(online, state.leader))
+    // A follower's start does not show whether the leader was emptied.
+    if (typeof state.leader === 'number') return updated(partition, { ...ledBy(online, state.leader), isDoubtful })
     const isLive = (id: number): boolean =>
       replicas.some((replica) => replica.broker === id && replica.access !== 'away')
     const winner = winnerOfReturn(state, returning, isLive, 'touch')

@@ -7,6 +7,7 @@ import {
   type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
+import type { BrokersByDeclaration } from './declarations.js'
 import { type BrokerSeenEmpty, seenEmptyPartitionNames } from './seen-empty.js'
 
 // Selects the online partitions whose logs must be read, because their leader may have been emptied: its log began
@@ -86,39 +87,47 @@ export function seenEmptyPartitionsWithLeader(
   return partitions.filter((state) => state.leader !== null && remembered.has(partitionName(state)))
 }
 
-/**
- * How far back a leader's log goes. A leader that was emptied has no old records. The examples are for leader epoch 9.
- * - older: the first record is of epoch 6 or earlier, or the log starts above offset 0 and so once had records.
- * - late: the first record is of epoch 7 or 8, so an emptied leader may have written it during this outage.
- * - begins: the first record is of epoch 9, or the log has no record.
- * - unread: the leader did not report its log start.
- */
-export type FirstRecordEpochKind = 'older' | 'begins' | 'late' | 'unread'
-
 /** How many epochs before the current one are assumed to belong to the same outage. */
 const LATE_EPOCHS = 2
 
-export function firstRecordEpochKindOfLeader(
-  { leaderEpoch }: PartitionState,
-  start: LogStart | undefined,
-): FirstRecordEpochKind {
-  if (start === undefined) return 'unread'
-  if (start.offset > 0) return 'older'
-  return start.epoch === null ? 'begins' : firstRecordEpochKind(start.epoch, leaderEpoch)
+/**
+ * Whether a log that starts at offset 0 in `firstEpoch` may have been written wholly during this outage. In leader
+ * epoch 9, that holds from epoch 7 on.
+ */
+export function beginsInThisOutage(firstEpoch: number, leaderEpoch: number): boolean {
+  return firstEpoch >= leaderEpoch || (isLateEnoughToBeEmptied(firstEpoch) && firstEpoch >= leaderEpoch - LATE_EPOCHS)
 }
 
-/** Classifies a log that starts at offset 0 (see `FirstRecordEpochKind`). A first epoch of 0 or 1 is never `late`. */
-export function firstRecordEpochKind(firstEpoch: number, leaderEpoch: number): 'older' | 'begins' | 'late' {
-  if (firstEpoch >= leaderEpoch) return 'begins'
-  return isLateEnoughToBeEmptied(firstEpoch) && firstEpoch >= leaderEpoch - LATE_EPOCHS ? 'late' : 'older'
+/**
+ * Whether a leader's log that starts at offset 0 in `firstEpoch` may have begun on a new disk. Many partitions get
+ * their first record late, so normally only a log from this outage is suspected. That is a guess, and it gives way to
+ * the operator's declarations: the log's age does not count if a replica has run on a new disk for an unknown time, or
+ * if an emptied broker leads alone.
+ *
+ * Example: broker 1 returns emptied, and leads from epoch 5. Broker 2 copies its log, and restarts raise the epoch to 8
+ * before anyone notices. Broker 3 has been down all along, and would still truncate its records when it starts.
+ */
+export function mayBeginOnNewDisk(
+  firstEpoch: number,
+  { leaderEpoch, replicas, isr }: PartitionState,
+  { emptied, refilled }: BrokersByDeclaration,
+): boolean {
+  if (beginsInThisOutage(firstEpoch, leaderEpoch)) return true
+  const isDeclared = replicas.some((id) => refilled.has(id)) || (isr.length === 1 && isr.some((id) => emptied.has(id)))
+  return isDeclared && isLateEnoughToBeEmptied(firstEpoch)
 }
 
 /**
  * Whether all replica logs of the partition must be read, because its leader may have been emptied. If the leader's log
  * start is unknown and it has in-sync followers, a later reading asks for the log start again instead.
  */
-export function needsAllLogsRead(state: PartitionState, start: FirstRecordEpochKind): boolean {
-  return start === 'begins' || start === 'late' || (start === 'unread' && state.isr.length === 1)
+export function needsAllLogsRead(
+  state: PartitionState,
+  start: LogStart | undefined,
+  declared: BrokersByDeclaration,
+): boolean {
+  if (start === undefined) return state.isr.length === 1
+  return start.offset === 0 && (start.epoch === null || mayBeginOnNewDisk(start.epoch, state, declared))
 }
 
 export interface LogDirsOfBroker {

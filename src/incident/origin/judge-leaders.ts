@@ -18,8 +18,9 @@ import type {
 } from '../detectors/led-by-emptied.js'
 import {
   type BrokerStates,
-  firstRecordEpochKind,
+  beginsInThisOutage,
   hasLeadershipStayedInIsr,
+  mayBeginOnNewDisk,
   mayHaveEmptiedLeaderAndUnavailableReplica,
   unavailableReplicasOf,
 } from '../detectors/led-to-read.js'
@@ -84,12 +85,16 @@ export function findEmptiedLeaders(
   const isNew = nothingWritten && !anyLogHasRecords(offline)
   const looksEmptied = buildEmptiedLogPredicate([...records, ...withOldRecords], offline, seen, isNew)
 
-  /** Whether a log has history from before this outage. Records without leader epochs count as old. */
-  function isOld(log: ReplicaLog, { topic, leaderEpoch }: PartitionState): boolean {
-    if (isEmptyLog(log)) return log.logEndOffset > 0
-    const [first] = log.epochs
-    if (first === undefined || isTrimmed(log, topicConfigs.get(topic))) return true
-    return firstRecordEpochKind(first.epoch, leaderEpoch) === 'older'
+  /** The epoch in which a log began at offset 0. It is null if the log was trimmed, or its records have no leader epochs. */
+  function startEpochOf(log: ReplicaLog, { topic, leaderEpoch }: PartitionState): number | null {
+    if (isEmptyLog(log)) return log.logEndOffset > 0 ? null : leaderEpoch
+    return isTrimmed(log, topicConfigs.get(topic)) ? null : (log.epochs[0]?.epoch ?? null)
+  }
+
+  /** Whether a log has history from before this outage. */
+  function isOld(log: ReplicaLog, state: PartitionState): boolean {
+    const start = startEpochOf(log, state)
+    return start === null || !beginsInThisOutage(start, state.leaderEpoch)
   }
 
   function byLogs({ state, broker, log }: Leadership): Verdict {
@@ -111,9 +116,10 @@ export function findEmptiedLeaders(
     if (hasLeadershipStayedInIsr(state, brokers, controllers)) return 'well'
     // An unread leader is reported only if it is alone in the ISR. Otherwise a later reading tries again.
     if (log === null) return isAlone ? 'unread' : 'well'
+    const start = startEpochOf(log, state)
     // A log that was once suspected of having been emptied stays suspect, however many epochs have passed. Only records
     // in the leader's log from before the epoch of that suspicion clear it.
-    if (isOld(log, state))
+    if (start === null || !mayBeginOnNewDisk(start, state, declared))
       return sightings.every((one) => hasRecordsBeforeEpoch(one.leaderEpoch, log)) ? 'well' : 'maybeEmptied'
     // A log with recent records is too uncertain for an alarm, because restoring the old records would truncate them.
     const isLastReplica = isAlone && unavailableReplicasOf(state, brokers).length > 1
@@ -131,9 +137,10 @@ export function findEmptiedLeaders(
     }
     if (!isLateLogOfLostDisk(broker, state, lost, (id) => !away.includes(id))) return 'maybeEmptied'
     // Restoring the old records means stopping every in-sync replica, so the alarm needs two of these three signs: the
-    // leader is declared emptied, it is alone in the ISR, and its log has records. Records count as a sign because a log
-    // without any has most often never been written to.
-    const signs = [declared.emptied.has(broker), isr.length === 1, log !== null && !isEmptyLog(log)]
+    // leader is declared emptied, it is alone in the ISR, and its log has records from this outage only. A log without
+    // records has most often never been written to, and one with older records has most often been refilled.
+    const isWrittenAnew = log !== null && !isEmptyLog(log) && !isOld(log, state)
+    const signs = [declared.emptied.has(broker), isr.length === 1, isWrittenAnew]
     return signs.filter(Boolean).length >= 2 ? 'emptied' : 'maybeEmptied'
   }
 

@@ -16,16 +16,13 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { olderThan } from '../../kafka/replication/log-ranges.js'
-import { rangesOf } from '../../kafka/replication/loss.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { hasUnknownEpochs } from '../../kafka/replication/truncation.js'
 import { hasRecordsBeforeEpoch, isTrimmed, logReadFromBroker } from '../detectors/held-logs.js'
-import { firstRecordEpochKind, isLateEnoughToBeEmptied } from '../detectors/led-to-read.js'
+import { beginsInThisOutage, isLateEnoughToBeEmptied } from '../detectors/led-to-read.js'
 import type { BrokerDisks, ReplicaDataFate } from '../disks/disks.js'
-import { lookAt } from '../disks/host-reads.js'
-import type { Incident, Progress, SeenLog, WatchedPartition } from '../state/progress.js'
+import type { Incident, SeenLog, WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
-import { isUnknownOn } from '../state/unknown-loss-list.js'
 import { isLateLogOfLostDisk } from './late-log.js'
 import { beganAgain, isSoleIsrLeaderWithSuspectLog, mayHaveBegunAgain } from './log-shapes.js'
 import { leadingLog, type OriginSigns, originSignsOf } from './origin-signs.js'
@@ -195,7 +192,7 @@ function fitsDeclaredLoss(
   log: ReplicaLog,
   state: PartitionState,
   watched: WatchedPartition | undefined,
-  { declared, configOf }: OriginSigns,
+  { declared }: OriginSigns,
 ): boolean {
   const {
     broker,
@@ -205,25 +202,16 @@ function fitsDeclaredLoss(
   // The partition was seen with records of an epoch that is older than anything in this log.
   const lacksHistory =
     beginsAgain(log, firstEpoch) && watched !== undefined && olderThan(firstEpoch, watched.held).length > 0
-  const isCompared = (id: number): boolean => watched?.logs.some((seen) => seen.log.broker === id) === true
-  if (state.leader !== null) {
-    // `findEmptiedLeaders` judges the other leaders, and its verdict arrives here as a sighting. It takes a log for an old
-    // one after a few epochs, so the declaration has to count by itself. Example: broker 1 has led alone on its new disk
-    // since epoch 5, and a restart has raised the epoch to 8. The unread broker 3 would still truncate to that log.
-    const mayWipeUnreadLog =
-      isSoleIsrLeaderWithSuspectLog(log, state, configOf(state)) &&
-      state.replicas.some((id) => id !== broker && !isCompared(id))
-    return state.leader === broker && declared.emptied.has(broker) && (lacksHistory || mayWipeUnreadLog)
-  }
+  // A leader without that proof is judged by `findEmptiedLeaders`, whose verdict arrives here as a sighting.
+  if (state.leader !== null) return lacksHistory && state.leader === broker && declared.emptied.has(broker)
   if (first === undefined) return isEmptyLog(log) && declared.emptied.has(broker)
   const isOfEmptied = ({ log: other }: SeenLog): boolean =>
     declared.emptied.has(other.broker) && other.epochs[0]?.epoch === firstEpoch
   if (lacksHistory && watched.logs.some(isOfEmptied)) return true
   // An emptied leader may have written the whole log, if that begins shortly before the last leader's epoch.
-  const beginsLate =
-    isLateEnoughToBeEmptied(firstEpoch) && firstRecordEpochKind(firstEpoch, state.leaderEpoch - 1) !== 'older'
-  if (!beginsLate) return false
+  if (!isLateEnoughToBeEmptied(firstEpoch) || !beginsInThisOutage(firstEpoch, state.leaderEpoch - 1)) return false
   if (lacksHistory) return state.replicas.some((id) => declared.emptied.has(id))
+  const isCompared = (id: number): boolean => watched?.logs.some((seen) => seen.log.broker === id) === true
   return isLateLogOfLostDisk(broker, state, declared, isCompared)
 }
 
@@ -285,27 +273,6 @@ export function mayBeNewDisk(broker: number, logs: readonly LogInDirectory[], sn
   // other logs that it led last can prove an old disk. The broker may have copied the remaining logs as a follower.
   const lacksEpoch = ledLast.some(({ offsets }) => offsets?.logEndOffset === 0 && offsets.latestEpoch === null)
   return offline.some(({ offsets }) => offsets?.logEndOffset === 0) && !(lacksEpoch ? ledLast : logs).some(isOld)
-}
-
-/**
- * Whether this leader cannot wipe anything on a stopped broker, however late its log begins. That holds if the broker's
- * disk was read without damage, and no replica was ever seen with a record older than the leader's log.
- */
-export function hasNothingToWipe(
-  progress: Progress,
-  partition: TopicPartition,
-  broker: number,
-  leaderLog: ReplicaLog | null,
-): boolean {
-  const watched = findPartition(progress.partitions, partition)
-  const seen = watched?.logs.find(({ log }) => log.broker === broker)
-  // In ZooKeeper mode, the disks are read before any partition is known.
-  const early = findPartition(lookAt(progress, broker, null)?.logs ?? [], partition)
-  if (seen === undefined && early?.end === 0 && early.isTorn !== true) return true
-  if (watched === undefined || seen?.source !== 'disk' || isUnknownOn(watched, broker)) return false
-  const first = leaderLog?.epochs[0]?.epoch ?? Number.POSITIVE_INFINITY
-  const isComparable = seen.log.logEndOffset === 0 || (seen.log.epochs.length > 0 && seen.log.epochCoverage === 'whole')
-  return isComparable && olderThan(first, watched.held.concat(rangesOf(seen.log))).length === 0
 }
 
 /**

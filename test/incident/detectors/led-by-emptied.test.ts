@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import type { Declaration } from '../../../src/incident/detectors/declarations.js'
+import { type Declaration, groupBrokersByDeclaration } from '../../../src/incident/detectors/declarations.js'
 import {
   type DirectoryWithRecords,
   directoriesWithRecords,
-  firstRecordEpochKindOfLeader,
   needsAllLogsRead,
   partitionsToCheckForEmptiedLeader,
 } from '../../../src/incident/detectors/led-to-read.js'
@@ -253,15 +252,16 @@ describe('which logs are read', () => {
   })
 
   it('reads on where a log begins with the present leadership, and where a leader that is alone was not read', () => {
-    const judged = (start: Parameters<typeof firstRecordEpochKindOfLeader>[1], of: PartitionState = state) =>
-      [firstRecordEpochKindOfLeader(of, start)].map((one) => [one, needsAllLogsRead(of, one)])[0]
-    expect(judged({ offset: 0, epoch: 4 })).toEqual(['begins', true])
-    expect(judged({ offset: 0, epoch: null })).toEqual(['begins', true])
-    expect(judged({ offset: 0, epoch: 3 })).toEqual(['late', true])
-    expect(judged({ offset: 0, epoch: 1 })).toEqual(['older', false])
-    expect(judged({ offset: 9, epoch: 4 })).toEqual(['older', false])
-    expect(judged(undefined)).toEqual(['unread', false])
-    expect(judged(undefined, { ...state, isr: [1] })).toEqual(['unread', true])
+    const isRead = (start: Parameters<typeof needsAllLogsRead>[1], of: PartitionState = state) =>
+      needsAllLogsRead(of, start, groupBrokersByDeclaration())
+    expect(isRead({ offset: 0, epoch: 4 })).toBe(true)
+    expect(isRead({ offset: 0, epoch: null })).toBe(true)
+    expect(isRead({ offset: 0, epoch: 3 })).toBe(true)
+    expect(isRead({ offset: 0, epoch: 3 }, { ...state, leaderEpoch: 6 })).toBe(false)
+    expect(isRead({ offset: 0, epoch: 1 })).toBe(false)
+    expect(isRead({ offset: 9, epoch: 4 })).toBe(false)
+    expect(isRead(undefined)).toBe(false)
+    expect(isRead(undefined, { ...state, isr: [1] })).toBe(true)
   })
 
   it('notes directories with records of partitions that are in no doubt', () => {

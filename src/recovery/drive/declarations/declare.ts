@@ -117,6 +117,7 @@ export async function declarationOf(
       )
     }
     const phaseIfUp = isFailed ? 'failed' : 'returned'
+    const phase = isUp ? phaseIfUp : 'down'
     const earlier = known.pending.find((fact) => fact.logDir === logDir && fact.disks === disks)
     return {
       broker,
@@ -125,9 +126,10 @@ export async function declarationOf(
       mounts: [...new Set([...(isAsked('mount') ? (earlier?.mounts ?? []) : []), ...mounts])],
       at,
       by: 'operator',
-      phase: isUp ? phaseIfUp : 'down',
+      phase,
       lastLed: ledLastBy(broker, reading),
       ...(isOldDiskBack ? { isOldDiskBack } : {}),
+      ...(phase === 'returned' && disks === 'emptied' && { isRefilled: true }),
       ...(isDedicated && { isController: true }),
     }
   })
