@@ -186,3 +186,31 @@ test('an emptied leader that was written to, or whose directory was taken out, i
   await kafka.start(1)
   await expectKeptAs(writer, 2)
 })
+
+test('an emptied log that was copied several epochs ago is doubted once its broker is declared', async () => {
+  await outage()
+  await kafka.broker(1).kill()
+  await restartEmptied(1)
+  await untilLedByEmptied()
+  for (const partition of PARTITIONS) await kafka.produce(TOPIC, partition, ['new'], { acks: 1 })
+  await kafka.start(2)
+  // Each restart moves the leadership, which raises the epoch. No run of the program sees any of this.
+  for (const id of [1, 2, 1, 2]) {
+    await untilInSync(1, 2)
+    await kafka.broker(id).stop()
+    await kafka.start(id)
+  }
+  await untilInSync(1, 2)
+  await recovery('declare', '--broker', '3', '--disks', 'intact', ...server)
+  const ofBroker3 = async () => (await openSteps(server)).find(({ broker }) => broker === 3)
+  expect(await ofBroker3()).toMatchObject({ kind: 'start' })
+  await recovery('declare', '--broker', '1', '--disks', 'emptied', ...server)
+  expect(await ofBroker3()).toMatchObject({
+    kind: 'declare',
+    partitions: PARTITIONS.map((partition) => ({ partition })),
+  })
+  const logDirs = kafka.broker(3).logDirs.flatMap((path) => ['--log-dir', path])
+  await recovery('declare', '--broker', '3', '--disks', 'intact', ...logDirs, ...server)
+  await recovery('recover', '--yes', '--step', 'inspect-3', ...server)
+  expect(stopsAndStarts(await openSteps(server)).slice(0, 3)).toEqual(['stop 2', 'stop 1', 'start 3'])
+})
