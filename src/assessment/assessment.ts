@@ -27,6 +27,11 @@ export function stepsAndOffersOf({ steps, offers = [] }: Assessment): readonly S
   return [...steps, ...offers]
 }
 
+/** The step or offer with this id, if it is ready. */
+export function readyStepOf(assessment: Assessment, id: string): Step | undefined {
+  return stepsAndOffersOf(assessment).find((step) => step.id === id && step.state === 'ready')
+}
+
 /**
  * Derives the steps from a reading, without side effects. `incident` must already have observed this reading.
  * @internal The commands and the console call `assessing` instead, so that they can pause.

@@ -125,7 +125,7 @@ export async function played(given: object, ...connection: readonly string[]): P
           const goesOn =
             step !== undefined &&
             (await before(step, readNextStep)) &&
-            (await driver.takeStep(step, reading)).turn === 'next'
+            (await attemptOnce(driver, step, reading)).turn === 'next'
           if (!goesOn) return said.join('\n')
         }
       }),
@@ -134,7 +134,7 @@ export async function played(given: object, ...connection: readonly string[]): P
         operator,
         async (driver, session) => {
           const reading = await session.read()
-          return (await driver.takeStep(reading.assessment.steps[0]!, reading)).turn
+          return (await attemptOnce(driver, reading.assessment.steps[0]!, reading)).turn
         },
         profile,
       ),
@@ -153,4 +153,10 @@ export async function played(given: object, ...connection: readonly string[]): P
 /** A text without the breaks that fit it to the screen. */
 export function unwrapped(text: string): string {
   return text.replace(/\s+/g, ' ')
+}
+
+/** Makes one attempt at a step, so that a test can act between two attempts. */
+export function attemptOnce(driver: Driver<SessionRead>, step: Step, reading: SessionRead) {
+  const left = [step]
+  return driver.runNamed(reading, () => left.pop())
 }

@@ -1,4 +1,4 @@
-import { hasBroker, stepsAndOffersOf } from '../../assessment/assessment.js'
+import { hasBroker, readyStepOf, stepsAndOffersOf } from '../../assessment/assessment.js'
 import { isClosingStep } from '../../assessment/closing/closing-steps.js'
 import { type ClusterState, statusOf } from '../../assessment/status.js'
 import { stepsBesideFirst } from '../../assessment/steps/independence.js'
@@ -146,7 +146,7 @@ async function runSteps(
     return dryRun(context, path, first, options.all === true)
   }
   const reworded = (error: unknown) => Promise.reject(errorDuringRun(context, driver, error))
-  if (options.step !== undefined) return oneStep(context, driver, session, first, options.step, options).catch(reworded)
+  if (options.step !== undefined) return oneStep(context, driver, first, options.step, options).catch(reworded)
   if (options.yes === true && !driven.readOnly) return driver.runUnattended(first).catch(reworded)
   if (!operator.takesTimeToAnswer) return driver.runStepByStep(first).catch(reworded)
   return driver
@@ -285,7 +285,6 @@ function dryRun({ output }: CommandContext, path: DryRunPreview, reading: Sessio
 async function oneStep(
   { output }: CommandContext,
   driver: Driver<SessionRead>,
-  session: Session,
   first: SessionRead,
   wanted: string,
   { skip = false, accept = [] }: RecoverOptions,
@@ -300,30 +299,21 @@ async function oneStep(
     say(output, `Step ${id} is done already.`)
     return { lastAssessed: first, turn: 'next' }
   }
-  const readyIn = ({ assessment }: SessionRead): Step | undefined =>
-    stepsAndOffersOf(assessment).find((step) => step.id === id && step.state === 'ready')
-  if (readyIn(first) === undefined) {
+  const named = readyStepOf(first.assessment, id)
+  if (named === undefined) {
     const next =
       steps[0] === undefined
         ? 'no step is left'
         : `the next one is ${steps[0].id} (${steps[0].title.replace(/\.$/, '')})`
     throw new CliError(EXIT.refused, `--step ${id}: this step is not ready; ${next}; nothing was sent`)
   }
-  const named = readyIn(first)
-  if (skip && named?.kind === 'save' && !named.isOptional && !accept.includes('salvageIncomplete')) {
+  if (skip && named.kind === 'save' && !named.isOptional && !accept.includes('salvageIncomplete')) {
     const why = `step ${id} cannot be skipped without giving up its records`
     throw new CliError(EXIT.refused, `${why}: add --accept salvageIncomplete to do that; nothing was sent`)
   }
-  let reading = first
-  for (let step = readyIn(reading); step !== undefined; step = readyIn(reading)) {
-    if (skip) await driver.skip(step, reading)
-    else {
-      const { lastAssessed, turn } = await driver.takeStep(step, reading)
-      if (turn !== 'next') return { lastAssessed, turn: turn !== 'timedOut' && hasFailed(driver) ? 'failed' : turn }
-    }
-    reading = await session.read()
-  }
-  return { lastAssessed: (await driver.deleteNeedlessSaves(reading)) ? await session.read() : reading, turn: 'next' }
+  if (skip) return driver.runSkip(first, id)
+  const { lastAssessed, turn } = await driver.runNamed(first, (assessment) => readyStepOf(assessment, id))
+  return { lastAssessed, turn: turn !== 'next' && turn !== 'timedOut' && hasFailed(driver) ? 'failed' : turn }
 }
 
 function hasFailed({ performed }: Driver<SessionRead>): boolean {

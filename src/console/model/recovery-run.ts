@@ -101,7 +101,7 @@ export class RecoveryRun {
       const answer = await this.#ask(skipQuestion(step, skippedStepsOf(assessment.incident)))
       if (answer === null) return { kind: 'paused', texts: [] }
       if (step !== null && answer === 'skip') {
-        await this.#driver.skip(step, { assessment })
+        await this.#driver.runSkip({ assessment }, step.id)
         return { kind: 'done', texts: [`Skipped: ${step.title}`] }
       }
       const event = skipsTakenBackEvent(assessment)

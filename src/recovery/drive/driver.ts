@@ -1,4 +1,4 @@
-import type { Assessment } from '../../assessment/assessment.js'
+import { type Assessment, readyStepOf } from '../../assessment/assessment.js'
 import { isClosingStep } from '../../assessment/closing/closing-steps.js'
 import { stepsBesideFirst } from '../../assessment/steps/independence.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
@@ -101,27 +101,22 @@ export class Driver<R extends AssessedCluster> {
   }
 
   /**
-   * Makes one attempt at a ready step that the operator has asked for, or waits briefly for its effect. The stop of an
+   * Performs only the step that the operator has asked for, for as long as `choose` finds it ready. The stop of an
    * emptied leader is awaited to its end, because its records are copied until then.
    */
-  takeStep(step: Step, assessed: R): Promise<DriverResult<R>> {
+  runNamed(first: R, choose: Choice): Promise<DriverResult<R>> {
     const run = this.#run
-    run.lastAssessed ??= assessed
-    const take = async (): Promise<DriverResult<R>> => {
+    const turnAt: Turn<R> = async (step, assessed) => {
       const attempt = await this.#attempt(step, assessed, true)
-      const turn = attempt === 'next' && run.saves.isCopying ? await waitUntilStopped(run, step) : attempt
-      return { lastAssessed: assessed, turn }
+      return attempt === 'next' && run.saves.isCopying ? waitUntilStopped(run, step) : attempt
     }
-    return this.#offeringRelease(take())
+    return this.#offeringRelease(this.#loop(first, turnAt, choose, true))
   }
 
-  /**
-   * Deletes the precautionary saves if no step is left, and returns whether the incident state has changed. The `run`
-   * methods do that themselves. A caller of `takeStep` or `skip` does it after its last step.
-   */
-  async deleteNeedlessSaves(assessed: R): Promise<boolean> {
-    const { assessment } = assessed
-    return assessment.steps.length === 0 && deleteNeedlessSaves(assessment, this.#run.stepPortsAt(assessed))
+  /** Skips the ready step with this id. If that was the last one, the recovery ends as after any other run. */
+  runSkip(first: R, id: string): Promise<DriverResult<R>> {
+    const turnAt: Turn<R> = (step, assessed) => this.#run.skip(step, assessed)
+    return this.#loop(first, turnAt, (assessment) => readyStepOf(assessment, id), true)
   }
 
   /**
@@ -141,16 +136,23 @@ export class Driver<R extends AssessedCluster> {
   }
 
   /**
-   * Takes one turn, and goes on with a new reading. It recurses because a running async function keeps its arguments, and
-   * the first reading of 20,000 partitions takes about 50 MB.
+   * Takes one turn, and goes on with a new reading. Every kind of run ends here. With `isNamed`, it performs no step but
+   * the chosen one. It recurses because a running async function keeps its arguments, and the first reading of 20,000
+   * partitions takes about 50 MB.
    */
-  async #loop(assessed: R, turnAt: Turn<R>, choose: Choice = ({ steps }) => steps[0]): Promise<DriverResult<R>> {
+  async #loop(
+    assessed: R,
+    turnAt: Turn<R>,
+    choose: Choice = ({ steps }) => steps[0],
+    isNamed = false,
+  ): Promise<DriverResult<R>> {
     this.#run.lastAssessed ??= assessed
-    const goOn = async () => this.#loop(await this.#run.read(), turnAt, choose)
+    const goOn = async () => this.#loop(await this.#run.read(), turnAt, choose, isNamed)
     const { assessment } = assessed
     const step = choose(assessment)
     if (await this.#run.saves.settleBefore(step)) return goOn()
-    if (await this.deleteNeedlessSaves(assessed)) return goOn()
+    if (assessment.steps.length === 0 && (await deleteNeedlessSaves(assessment, this.#run.stepPortsAt(assessed))))
+      return goOn()
     if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
     if (undoesOwnStart(step, this.performed)) return this.#endAfterFailedStart(step, assessed)
     const attempt = await turnAt(step, assessed)
@@ -158,7 +160,7 @@ export class Driver<R extends AssessedCluster> {
       attempt === 'next' && isRestingDuring(this.#run, step, assessed)
         ? await restUntilChange(this.#run, step, assessed)
         : attempt
-    if (turn === 'failed' && startsNode(step)) return this.#endAfterFailedStart(step, assessed)
+    if (turn === 'failed' && startsNode(step) && !isNamed) return this.#endAfterFailedStart(step, assessed)
     return turn === 'next' ? goOn() : { lastAssessed: assessed, turn, stoppedAt: step.id }
   }
 
@@ -227,11 +229,7 @@ export class Driver<R extends AssessedCluster> {
     if (step.args !== null) return performOwnStep(this.#run, step, assessed, isNamed)
     if (this.#run.awaited.shouldBegin(step, assessment, isNamed, session.timeLimitMs))
       return beginOnHost(this.#run, step, assessed, isNamed)
-    return waitForStep(this.#run, step, assessed, !isNamed && isRestingDuring(this.#run, step, assessed))
-  }
-
-  async skip(step: Step, assessed: R): Promise<void> {
-    await this.#run.skip(step, assessed)
+    return waitForStep(this.#run, step, assessed, isRestingDuring(this.#run, step, assessed))
   }
 
   /** Fails the run if an election gave a partition the wrong leader, and no later election has corrected that. */

@@ -8,7 +8,7 @@ import { Driver } from '../../../src/recovery/drive/driver.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { contextOf } from '../../cli/in-process.js'
-import { played, unwrapped } from '../../cli/played.js'
+import { attemptOnce, played, unwrapped } from '../../cli/played.js'
 import { shownConsole } from '../../console/shown-console.js'
 import { OUTAGE } from '../../hosts/on-hosts.js'
 import { confirm, press, readConfirmation } from '../../terminal/harness/operate.js'
@@ -54,7 +54,7 @@ async function stuckRun({ throws, isUnattended = false, isSingle = false, refuse
       if (!isSingle) return driver.runStepByStep(await session.read())
       for (;;) {
         const reading = await session.read()
-        const result = await driver.takeStep(reading.assessment.steps[0]!, reading)
+        const result = await attemptOnce(driver, reading.assessment.steps[0]!, reading)
         if (result.turn !== 'next') return result
       }
     }),

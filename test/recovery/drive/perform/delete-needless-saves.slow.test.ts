@@ -6,6 +6,8 @@ import { localStores } from '../../../../src/cli/tasks/journals.js'
 import { recordSalvage } from '../../../../src/recovery/drive/perform/record-salvage.js'
 import { readManifest } from '../../../../src/salvage/manifest-file.js'
 import { played, unwrapped } from '../../../cli/played.js'
+import { shownConsole } from '../../../console/shown-console.js'
+import { confirm, press } from '../../../terminal/harness/operate.js'
 
 const RECOVER = ['recover', '--yes', '--accept', STEP_RISK_CODES.join()]
 
@@ -38,8 +40,15 @@ async function savedBeforeStart(...given: Parameters<typeof saved>) {
   return { night, folder }
 }
 
+/** Broker 1 returns between two runs, so that no step is left and no run has ended yet. */
+async function savedBeforeReturn() {
+  const { night, folder } = await saved({ orders: 60 })
+  await night.simulator.apply({ brokerUp: 1 })
+  return { night, folder }
+}
+
 test('a precaution is deleted once the in-sync replicas hold it, and the summary says so', async () => {
-  const { night, folder } = await savedBeforeStart({ orders: 60 })
+  const { night, folder } = await savedBeforeReturn()
   await night.run(...RECOVER, '--dry-run')
   await night.run(...RECOVER, '--read-only').catch(() => {})
   expect(existsSync(folder)).toBe(true)
@@ -58,6 +67,17 @@ test.each([[['--yes']], [['--skip']]])('a precaution is deleted also if --step %
   expect((await readManifest(folder)).files.map(({ topic }) => topic)).toEqual(['torn'])
 })
 
+test('a precaution is deleted also if a skip in the console ends the recovery', async () => {
+  const { night, folder } = await savedBeforeStart({ orders: 60, torn: 40 })
+  const screen = await shownConsole(night)
+  await press(screen, '2', 'Next: Replay')
+  screen.send('s')
+  await confirm(screen)
+  await screen.waitFor('FINISHED')
+  await screen.close()
+  expect((await readManifest(folder)).files.map(({ topic }) => topic)).toEqual(['torn'])
+})
+
 test('the records of a partition that has needed some of them stay, in a salvage that still opens', async () => {
   const { night, folder } = await savedBeforeStart({ orders: 60, torn: 40 })
   await night.run(...RECOVER)
@@ -73,7 +93,7 @@ test('a precaution is deleted also below a folder that the operator has chosen, 
 })
 
 test('a precaution stays while an in-sync replica does not report its log', async () => {
-  const { night, folder } = await savedBeforeStart({ orders: 60 })
+  const { night, folder } = await savedBeforeReturn()
   night.simulator.addFault({ api: 'ListOffsets', broker: 2, error: 29 })
   await night.run(...RECOVER)
   expect(existsSync(folder)).toBe(true)
