@@ -89,7 +89,7 @@ export function timeSections({ startedAt, outages, recordWindows }: Times, all: 
 }
 
 const BOUNDS =
-  'A loss lies between the last record before the logs differ and the outage. Producers have to send those records again.'
+  'A loss lies between the last record before the logs differ and the outage. Producers have to send those records again, which duplicates any that were kept or replayed.'
 
 /** A window is named by its partitions, because sending the whole topic again would duplicate the other ones. */
 function partitionNames({ topic, partitions }: RecordWindow): string[] {
