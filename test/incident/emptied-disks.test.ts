@@ -201,6 +201,20 @@ test.each([
   },
 )
 
+test.each([[[1, 2]], [[2]]])(
+  'if %j may have copied an emptied log, and the old one cannot be read, they are stopped and nothing is given up',
+  async (isr) => {
+    const { run, json, walk, mount, nextSteps } = await ledSinceEpoch5(isr, 30)
+    await run('declare', '--broker', '1', '--disks', 'refilled')
+    if (!isr.includes(1)) await mount(1)
+    await walk(async ({ kind, broker }) => kind !== 'declare' || broker !== 3)
+    expect((await nextSteps())[0]).toBe('declare 3')
+    await run('declare', '--broker', '3', '--disks', 'intact')
+    expect((await json('status')).alarms).toMatchObject([{ code: 'emptyLogLeads', broker: isr[0] }])
+    expect(await nextSteps()).not.toContain('giveUp 3')
+  },
+)
+
 test('an emptied broker that starts as a follower casts no doubt on a log from before the outage', async () => {
   const { run, simulator, nextSteps } = await ledSinceEpoch5([2], 30, logTo(3, { 5: 0 }))
   await run('declare', '--broker', '1', '--disks', 'emptied')

@@ -137,10 +137,15 @@ export function findEmptiedLeaders(
     }
     if (!isLateLogOfLostDisk(broker, state, lost, (id) => !away.includes(id))) return 'maybeEmptied'
     // Restoring the old records means stopping every in-sync replica, so the alarm needs two of these three signs: the
-    // leader is declared emptied, it is alone in the ISR, and its log has records from this outage only. A log without
-    // records has most often never been written to, and one with older records has most often been refilled.
-    const isWrittenAnew = log !== null && !isEmptyLog(log) && !isOld(log, state)
-    const signs = [declared.emptied.has(broker), isr.length === 1, isWrittenAnew]
+    // leader is declared emptied, it is alone in the ISR, and its log has records. Records count as a sign because a log
+    // without any has most often never been written to.
+    //
+    // A log with records from before this outage is most often whole, and reading the disk of an unavailable replica
+    // settles that without a stop. So such records count only once that disk cannot be read, because the alternative
+    // is then to give up all that it may hold.
+    const hasRecords = log !== null && !isEmptyLog(log)
+    const canAwaitDisk = hasRecords && isOld(log, state) && !away.some((id) => declared.unmountable.has(id))
+    const signs = [declared.emptied.has(broker), isr.length === 1, hasRecords && !canAwaitDisk]
     return signs.filter(Boolean).length >= 2 ? 'emptied' : 'maybeEmptied'
   }
 
