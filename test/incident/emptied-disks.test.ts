@@ -201,19 +201,77 @@ test.each([
   },
 )
 
-test.each([[[1, 2]], [[2]]])(
-  'if %j may have copied an emptied log, and the old one cannot be read, they are stopped and nothing is given up',
-  async (isr) => {
-    const { run, json, walk, mount, nextSteps } = await ledSinceEpoch5(isr, 30)
-    await run('declare', '--broker', '1', '--disks', 'refilled')
-    if (!isr.includes(1)) await mount(1)
-    await walk(async ({ kind, broker }) => kind !== 'declare' || broker !== 3)
-    expect((await nextSteps())[0]).toBe('declare 3')
-    await run('declare', '--broker', '3', '--disks', 'intact')
-    expect((await json('status')).alarms).toMatchObject([{ code: 'emptyLogLeads', broker: isr[0] }])
-    expect(await nextSteps()).not.toContain('giveUp 3')
+/** Like `ledSinceEpoch5` in epoch 30, with broker 1 declared refilled. Broker 3 also has t-1, in a second directory. */
+async function refilledBesideTwoDirectories(isr: readonly number[], older = logTo(20)) {
+  const [late, other] = [logTo(6, { 5: 0 }), logTo(4, { 0: 0 }, { logDir: '/e' })]
+  const night = await played({
+    clusterId: 'SIMULATED-two-directories',
+    brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/d', '/e'], ...(!isr.includes(id) && { state: 'down' }) })),
+    topics: [
+      {
+        name: 't',
+        partitions: [
+          {
+            partition: 0,
+            assignment: [1, 2, 3],
+            leader: isr[0],
+            leaderEpoch: 30,
+            isr,
+            logs: { 1: late, 2: late, 3: older },
+          },
+          { partition: 1, assignment: [2, 3], leader: 2, leaderEpoch: 0, isr: [2], logs: { 2: other, 3: other } },
+        ],
+      },
+    ],
+  })
+  const declare = async (id: number, disks: string, mounted: readonly string[] = []) => {
+    const pathOf = (dir: string) => join(night.folder, `disk${id}`, dir)
+    for (const dir of mounted) await night.simulator.writeDisk(id, dir, pathOf(dir))
+    const paths = mounted.flatMap((dir) => ['--log-dir', pathOf(dir)])
+    expect((await night.run('declare', '--broker', String(id), '--disks', disks, ...paths)).stdout).toContain(
+      'Recorded',
+    )
+  }
+  await declare(1, 'refilled', isr.includes(1) ? [] : ['/d', '/e'])
+  for (const id of [2, 3]) await declare(id, 'intact')
+  /** Does the steps, answers the question for the disk of broker 3 with these directories, and returns what followed. */
+  const stepsAfterMounting = async (mounted: readonly string[]): Promise<string[]> => {
+    await night.walk(async ({ kind, broker }) => kind !== 'declare' || broker !== 3)
+    await declare(3, 'intact', mounted)
+    const done: string[] = []
+    await night.walk(async ({ kind, broker }) => done.push(`${kind} ${broker}`) > 0)
+    return done
+  }
+  const logEnds = () => contentsOf(night.simulator)[0]?.logs.map(({ logEndOffset }) => logEndOffset)
+  return { stepsAfterMounting, logEnds }
+}
+
+const ISRS = [[1, 2], [2, 1], [2]]
+
+test.each(ISRS.flatMap((isr) => [[], ['/e']].map((mounted) => [isr, mounted])))(
+  'if %j may have copied an emptied log, and the old one is not in the mounted %j, they are stopped and no record is lost',
+  async (isr, mounted) => {
+    const { stepsAfterMounting, logEnds } = await refilledBesideTwoDirectories(isr)
+    const steps = await stepsAfterMounting(mounted)
+    expect(steps).toEqual(expect.arrayContaining(isr.map((id) => `stop ${id}`)))
+    expect(steps).not.toContain('giveUp 3')
+    expect(logEnds()).toEqual([26, 26, 26])
   },
 )
+
+test.each(ISRS.map((isr) => [isr]))(
+  '%j are not stopped while a mounted disk can still clear their log',
+  async (isr) => {
+    const { stepsAfterMounting } = await refilledBesideTwoDirectories(isr, logTo(3, { 5: 0 }))
+    expect((await stepsAfterMounting(['/d'])).filter((step) => !step.startsWith('start'))).toEqual(['inspect 3'])
+  },
+)
+
+test('a leader that is not declared keeps serving if the old log is mounted, since its records can be saved', async () => {
+  const { stepsAfterMounting, logEnds } = await refilledBesideTwoDirectories([2, 1])
+  expect((await stepsAfterMounting(['/d'])).filter((step) => step.startsWith('stop'))).toEqual([])
+  expect(logEnds()).toEqual([26, 26, 26])
+})
 
 test('an emptied broker that starts as a follower casts no doubt on a log from before the outage', async () => {
   const { run, simulator, nextSteps } = await ledSinceEpoch5([2], 30, logTo(3, { 5: 0 }))

@@ -187,21 +187,27 @@ test('an emptied leader that was written to, or whose directory was taken out, i
   await expectKeptAs(writer, 2)
 })
 
-test('an emptied log that was copied several epochs ago is doubted once its broker is declared', async () => {
-  await outage()
+/** Broker 1 leads on a new disk, and broker 2 copies its log. Then they restart in this order, while broker 3 is down. */
+async function copiedEpochsAgo(restarts: readonly number[], options: Partial<ClusterOptions> = {}) {
+  const writer = await outage(options)
   await kafka.broker(1).kill()
   await restartEmptied(1)
   await untilLedByEmptied()
   for (const partition of PARTITIONS) await kafka.produce(TOPIC, partition, ['new'], { acks: 1 })
   await kafka.start(2)
   // Each restart moves the leadership, which raises the epoch. No run of the program sees any of this.
-  for (const id of [1, 2, 1, 2]) {
+  for (const id of restarts) {
     await untilInSync(1, 2)
     await kafka.broker(id).stop()
     await kafka.start(id)
   }
   await untilInSync(1, 2)
   await recovery('declare', '--broker', '3', '--disks', 'intact', ...server)
+  return writer
+}
+
+test('an emptied log that was copied several epochs ago is doubted once its broker is declared', async () => {
+  await copiedEpochsAgo([1, 2, 1, 2])
   const ofBroker3 = async () => (await openSteps(server)).find(({ broker }) => broker === 3)
   expect(await ofBroker3()).toMatchObject({ kind: 'start' })
   await recovery('declare', '--broker', '1', '--disks', 'emptied', ...server)
@@ -213,4 +219,20 @@ test('an emptied log that was copied several epochs ago is doubted once its brok
   await recovery('declare', '--broker', '3', '--disks', 'intact', ...logDirs, ...server)
   await recovery('recover', '--yes', '--step', 'inspect-3', ...server)
   expect(stopsAndStarts(await openSteps(server)).slice(0, 3)).toEqual(['stop 2', 'stop 1', 'start 3'])
+})
+
+test('if only another directory of the old replica can be mounted, the leader of a copied log is stopped', async () => {
+  const writer = await copiedEpochsAgo([2, 1, 2, 1], { logDirsPerBroker: 3 })
+  await kafka.untilDescribed(TOPIC, 'led by 2', (views) => views.every(({ leader }) => leader === 2))
+  await recovery('declare', '--broker', '1', '--disks', 'refilled', ...server)
+  await recovery('declare', '--broker', '2', '--disks', 'intact', ...server)
+  const three = kafka.broker(3)
+  const mounted = three.logDirOf('__consumer_offsets', 0)
+  expect(PARTITIONS.map((partition) => three.logDirOf(TOPIC, partition))).not.toContain(mounted)
+  await recovery('declare', '--broker', '3', '--disks', 'intact', '--log-dir', mounted, ...server)
+  await recovery('recover', '--yes', '--step', 'inspect-3', ...server)
+  const steps = await openSteps(server)
+  expect(steps.map(({ kind }) => kind)).not.toContain('giveUp')
+  expect(stopsAndStarts(steps).slice(0, 2)).toEqual(['stop 1', 'stop 2'])
+  await rescueFrom3(writer)
 })

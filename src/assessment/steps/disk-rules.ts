@@ -1,3 +1,4 @@
+import { hasNoMoreToMount } from '../../incident/disks/mounts.js'
 import { hasInspection } from '../../incident/updates/disk-reads.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
@@ -13,20 +14,16 @@ function mountQuestion(broker: number, partitions: readonly TopicPartition[]): P
   return { action: { kind: 'declare', broker, question: 'mount', logDir: null }, partitions }
 }
 
-function wasMountAsked({ hosts }: World, broker: number): boolean {
-  return hosts.get(broker)?.disks.pending.some(({ mountAsked }) => mountAsked) === true
-}
-
 /**
- * Asks where a broker's disk is mounted, because its logs of the `blocking` partitions hold up a step. If that was
- * asked before, it proposes to give up those logs instead, together with any others that still wait for this disk.
+ * Asks where a broker's disk is mounted, because its logs of the `blocking` partitions hold up a step. Once the answer
+ * leaves nothing to read, it proposes to give up those logs instead, with any others that still wait for this disk.
  */
 export function askForDiskOrGiveUp(world: World, broker: number, blocking: readonly TopicPartition[]): ProposedStep {
   const host = world.hosts.get(broker)
   const awaited = host !== undefined && needsDiskRead(world, host) ? logsAwaitingMount(world, broker) : []
   const byName = new Map([...blocking, ...awaited].map((partition) => [partitionName(partition), partition]))
   const partitions = [...byName.values()]
-  if (!wasMountAsked(world, broker)) return mountQuestion(broker, partitions)
+  if (host === undefined || !hasNoMoreToMount(host)) return mountQuestion(broker, partitions)
   const known = unavailableLogsOf(world, broker).flatMap(
     ({ state: { topic, partition }, safety, partition: atRisk }) => {
       if (safety.kind !== 'unsaved' || !byName.has(partitionName({ topic, partition }))) return []
@@ -63,9 +60,10 @@ export function askWhereDisksAreMounted(world: World): ProposedStep[] {
         addTo(unsure, replica.broker, partition.state)
     }
   }
-  return [...unsure].flatMap(([broker, partitions]) =>
-    wasMountAsked(world, broker) ? [] : mountQuestion(broker, [...new Set(partitions)]),
-  )
+  return [...unsure].flatMap(([broker, partitions]) => {
+    const host = hosts.get(broker)
+    return host !== undefined && hasNoMoreToMount(host) ? [] : mountQuestion(broker, [...new Set(partitions)])
+  })
 }
 
 /** Asks for a disk that was declared readable and may still hold unsaved records, or proposes to give its logs up. */

@@ -1,3 +1,4 @@
+import { hasMountsToRead } from '../../incident/disks/mounts.js'
 import { formerVotersOf } from '../../incident/nodes/node-state.js'
 import type { Progress } from '../../incident/state/progress.js'
 import type { Reading } from '../../incident/state/reading.js'
@@ -16,8 +17,7 @@ export function inspectViaMountOrProfileCommand(world: World): ProposedStep | nu
 /** The brokers whose disks `inspectViaMountOrProfileCommand` will read, in that order. */
 export function brokersToInspect(world: World): BrokerWithDisks[] {
   const hosts = [...world.hosts.values()]
-  const mounted = hosts.filter((host) => host.disks.unreadMounts.length > 0 && !usesItsDisks(host))
-  return mounted.concat(hosts.filter((host) => offersInspectCommand(world, host)))
+  return hosts.filter(hasMountsToRead).concat(hosts.filter((host) => offersInspectCommand(world, host)))
 }
 
 /** Whether a step runs the profile's inspect command, instead of reading a mounted disk. */
@@ -75,9 +75,4 @@ export function lastKnownHostname(
       ({ id, host }) => id === broker && host !== null,
     )?.host ?? null
   )
-}
-
-/** Whether the broker is fenced and has no failed directory. It then still runs, and locks all its directories. */
-function usesItsDisks({ state, failedDirs }: BrokerWithDisks): boolean {
-  return state === 'fenced' && failedDirs.length === 0
 }

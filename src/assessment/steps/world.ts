@@ -2,6 +2,7 @@ import { type BrokersByDeclaration, groupBrokersByDeclaration } from '../../inci
 import { logOfLeader } from '../../incident/detectors/held-logs.js'
 import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disks.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks/disks.js'
+import { isOnMountedDisk } from '../../incident/disks/mounts.js'
 import {
   givenUpRangesOf,
   leftBehindIn,
@@ -303,7 +304,7 @@ function replicaOf(
   const unanswered =
     access === 'silent' && state.leader === null && seen?.leaderEpoch === state.leaderEpoch ? seen.log : null
   const held = reported ?? stored?.salvageable ?? stored?.log ?? unanswered
-  const isOnDisk = reported === null && seen?.source === 'disk' && disks.mounts.length > 0
+  const isOnDisk = reported === null && isOnMountedDisk(seen, disks)
   const diskSource = isOnDisk ? 'disk' : null
   const isTrusted = reported !== null || seen?.source === 'disk' || disks.isAsLastRead
   const log = logToLeadWith(broker, fate, isTrusted ? (reported ?? stored?.log ?? null) : null)

@@ -97,8 +97,6 @@ export interface BrokersByDeclaration {
   readonly ranEmptied: ReadonlySet<number>
   /** Those of `emptied` that had already run on their new disks when they were declared. */
   readonly refilled: ReadonlySet<number>
-  /** Brokers whose disks the operator was asked for, and has given no path to. */
-  readonly unmountable: ReadonlySet<number>
   /** Running brokers whose current disks the operator has declared. */
   readonly explained: ReadonlySet<number>
 }
@@ -115,9 +113,6 @@ export function groupBrokersByDeclaration(declarations: readonly Declaration[] =
     emptied: brokersOf(isEmptied),
     ranEmptied: brokersOf((fact) => isEmptied(fact) && fact.phase !== 'down'),
     refilled: brokersOf((fact) => isEmptied(fact) && fact.isRefilled === true),
-    unmountable: brokersOf(
-      (fact) => declarationAppliesToNextStart(fact) && fact.mountAsked === true && fact.mounts.length === 0,
-    ),
     explained: brokersOf(({ phase, contradiction }) => phase === 'returned' && contradiction === undefined),
   }
 }

@@ -1,6 +1,9 @@
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { BrokerState, PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { DirectoryWithRecords } from './led-to-read.js'
+
+/** Whether the operator was asked for the disk with this replica's log, and no mount has it. */
+export type UnreadableLogLookup = (broker: number, state: BrokerState | undefined, partition: TopicPartition) => boolean
 
 /** The logs of online partitions that were read to detect emptied leaders. */
 export interface EmptiedLeaderEvidence {
@@ -12,6 +15,8 @@ export interface EmptiedLeaderEvidence {
   readonly nothingWritten: boolean
   /** Whether an unavailable replica's disk is known to have no record that the leader's log lacks. Absent if no disk was read. */
   readonly holdsNothing?: (broker: number, state: PartitionState, leaderLog: ReplicaLog | null) => boolean
+  /** Absent if no disk was asked for. */
+  readonly isUnreadable?: UnreadableLogLookup
 }
 
 export const NO_LEADER_LOGS: EmptiedLeaderEvidence = { suspects: [], records: [], nothingWritten: false }

@@ -59,7 +59,7 @@ interface Leadership {
  * partition may not have been written to before.
  */
 export function findEmptiedLeaders(
-  { suspects, records, nothingWritten, holdsNothing }: EmptiedLeaderEvidence,
+  { suspects, records, nothingWritten, holdsNothing, isUnreadable }: EmptiedLeaderEvidence,
   offline: readonly PartitionEvidence[],
   brokers: BrokerStates,
   seen: readonly BrokerSeenEmpty[],
@@ -121,7 +121,7 @@ export function findEmptiedLeaders(
     // in the leader's log from before the epoch of that suspicion clear it.
     if (start === null || !mayBeginOnNewDisk(start, state, declared))
       return sightings.every((one) => hasRecordsBeforeEpoch(one.leaderEpoch, log)) ? 'well' : 'maybeEmptied'
-    // A log with recent records is too uncertain for an alarm, because restoring the old records would truncate them.
+    // A log with records raises no alarm by its looks alone, because restoring the old records would truncate them.
     const isLastReplica = isAlone && unavailableReplicasOf(state, brokers).length > 1
     return isEmptyLog(log) && looksEmptied(log, isLastReplica) ? 'emptied' : 'maybeEmptied'
   }
@@ -136,16 +136,14 @@ export function findEmptiedLeaders(
       return isUnused || isr.every((id) => declared.explained.has(id)) ? 'well' : 'maybeEmptied'
     }
     if (!isLateLogOfLostDisk(broker, state, lost, (id) => !away.includes(id))) return 'maybeEmptied'
-    // Restoring the old records means stopping every in-sync replica, so the alarm needs two of these three signs: the
-    // leader is declared emptied, it is alone in the ISR, and its log has records. Records count as a sign because a log
-    // without any has most often never been written to.
-    //
-    // A log with records from before this outage is most often whole, and reading the disk of an unavailable replica
-    // settles that without a stop. So such records count only once that disk cannot be read, because the alternative
-    // is then to give up all that it may hold.
     const hasRecords = log !== null && !isEmptyLog(log)
-    const canAwaitDisk = hasRecords && isOld(log, state) && !away.some((id) => declared.unmountable.has(id))
-    const signs = [declared.emptied.has(broker), isr.length === 1, hasRecords && !canAwaitDisk]
+    // If an unavailable replica's log cannot be read, the only alternative to the stop is to give up all that it may hold.
+    if (hasRecords && away.some((id) => isUnreadable?.(id, brokers.get(id), state))) return 'emptied'
+    // Otherwise a read of that log can settle the doubt, while restoring the old records means stopping every in-sync
+    // replica. So the alarm needs two of these three signs: the leader is declared emptied, it is alone in the ISR, and
+    // its first record is from this outage. An empty log has most often never been written to, and an older one is most
+    // often whole.
+    const signs = [declared.emptied.has(broker), isr.length === 1, hasRecords && !isOld(log, state)]
     return signs.filter(Boolean).length >= 2 ? 'emptied' : 'maybeEmptied'
   }
 

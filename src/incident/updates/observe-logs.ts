@@ -11,6 +11,7 @@ import { rangesBelowHistories, rangesOf, rangesOfDroppedEpochs } from '../../kaf
 import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
+import { isOnMountedDisk } from '../disks/mounts.js'
 import { withDeletions } from '../ledger/deletions.js'
 import { asOnceReported, ofThisIncident, securedRangesOf } from '../ledger/ledger.js'
 import type { Knowledge } from '../origin/disk-knowledge.js'
@@ -182,5 +183,5 @@ function hasShrunk(
 export function isGivenUp(seen: SeenLog | undefined, state: PartitionState, { disks }: Knowledge): boolean {
   if (seen === undefined) return false
   const disk = disks(seen.log.broker)
-  return disk.isGivenUp(state) && !(seen.source === 'disk' && disk.mounts.length > 0)
+  return disk.isGivenUp(state) && !isOnMountedDisk(seen, disk)
 }

@@ -17,7 +17,7 @@ import type { LeaderStarts } from './leader-starts.js'
 
 export type LedCluster = Pick<Cluster, 'leaderStarts' | 'readReplicaLogs' | 'directories'>
 
-export interface EmptiedLeaderOptions extends Pick<EmptiedLeaderEvidence, 'holdsNothing'> {
+export interface EmptiedLeaderOptions extends Pick<EmptiedLeaderEvidence, 'holdsNothing' | 'isUnreadable'> {
   readonly leaderStarts: LeaderStarts
 }
 
@@ -32,7 +32,7 @@ export async function readEmptiedLeaderEvidence(
   snapshot: ClusterSnapshot,
   { seenEmpty, declarations }: Pick<RememberedFacts, 'seenEmpty' | 'declarations'>,
   durationMs: number,
-  { leaderStarts, holdsNothing = () => false }: EmptiedLeaderOptions,
+  { leaderStarts, holdsNothing = () => false, isUnreadable = () => false }: EmptiedLeaderOptions,
 ): Promise<EmptiedLeaderEvidence> {
   const { brokers } = clusterContext(snapshot)
   const isAtStake = (state: PartitionState): boolean =>
@@ -54,6 +54,7 @@ export async function readEmptiedLeaderEvidence(
   return {
     suspects: read,
     holdsNothing,
+    isUnreadable,
     // If the leaders' directories were not read, assume that they have records.
     records: doubtful
       ? directoriesWithRecords(disks, snapshot, suspects)

@@ -1,6 +1,7 @@
 import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { withClosingSteps } from '../../assessment/closing/closing-steps.js'
 import { electionsBy, type MethodChoice } from '../../assessment/plan/election-method.js'
+import { unreadableLogLookup } from '../../incident/disks/mounts.js'
 import { keepFacts, loadFacts, notKept, recordedLogs } from '../../incident/incident-stores.js'
 import { hasNothingToWipe } from '../../incident/origin/nothing-to-wipe.js'
 import { canOrderStarts, isOpen } from '../../incident/outcome/lifecycle.js'
@@ -82,13 +83,15 @@ export async function readAssessment(
   const early = await readMoves(cluster, first, facts.before, options)
   const isIncident = isOpen(stored.progress) || first.partitions.some(isUnderReplicated)
   const startOf = isIncident ? await leaderStarts.ofAll(cluster, first) : undefined
+  const known = { remembered: facts.before, progress: stored.progress }
   const { examined, logs, remembered } = await readLogs(cluster, first, facts, {
     ...options,
     leaderStarts,
     expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
     holdsNothing: (broker, state, leaderLog) => hasNothingToWipe(stored.progress, state, broker, leaderLog),
+    isUnreadable: unreadableLogLookup(known),
     alsoRead: (snapshot) => [
-      ...onlinePartitionsToRead(snapshot, { remembered: facts.before, progress: stored.progress }, startOf),
+      ...onlinePartitionsToRead(snapshot, known, startOf),
       ...(options.alsoRead?.(snapshot) ?? []),
     ],
   })
