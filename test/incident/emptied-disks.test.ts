@@ -273,6 +273,19 @@ test('a leader that is not declared keeps serving if the old log is mounted, sin
   expect(logEnds()).toEqual([26, 26, 26])
 })
 
+test.each([
+  ['begins like theirs', false, logTo(3, { 5: 0 })],
+  ['is empty', true, logTo(0, {})],
+])(
+  'after the stop of a leader and its follower, a third log that %s leaves a wipe to report: %s',
+  async (_, isWiped, third) => {
+    const { stepsAfterMounting } = await refilledBesideTwoDirectories([1, 2], third)
+    const steps = await stepsAfterMounting([])
+    expect(steps).toContain('stop 1')
+    expect(steps.some((step) => step.startsWith('acknowledgeWiped'))).toBe(isWiped)
+  },
+)
+
 test('an emptied broker that starts as a follower casts no doubt on a log from before the outage', async () => {
   const { run, simulator, nextSteps } = await ledSinceEpoch5([2], 30, logTo(3, { 5: 0 }))
   await run('declare', '--broker', '1', '--disks', 'emptied')

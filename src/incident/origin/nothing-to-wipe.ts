@@ -3,6 +3,7 @@ import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { olderThan } from '../../kafka/replication/log-ranges.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
+import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { lookAt } from '../disks/host-reads.js'
 import { isExact, type Progress, type SeenLog, type WatchedPartition } from '../state/progress.js'
 import { isUnknownOn } from '../state/unknown-loss-list.js'
@@ -28,24 +29,25 @@ export function hasNothingToWipe(
 }
 
 /**
- * Whether one log of the partition counts as emptied, but can wipe nothing: every other replica was read without an
- * older record, before it could follow that log.
+ * Whether logs of the partition count as emptied, but can wipe nothing: every other replica was read without an older
+ * record, before it could follow them.
  *
  * Example: broker 1 is declared emptied, and is stopped because it leads with records from epoch 5 on. The logs of
  * brokers 2 and 3 turn out to begin in epoch 5 too. When they follow broker 1 again, that is no wipe.
+ *
+ * If broker 2 was in sync with broker 1, its log counts as emptied too, and may have lost older records before it was
+ * read. Broker 3 then has to show that the log begins in epoch 5. An empty log there may only have fallen behind.
  */
 export function isEmptiedLogHarmless(watched: WatchedPartition, state: PartitionState, origins: LogOrigins): boolean {
-  const emptied = state.replicas.find((id) => origins.emptiedIn(id, state) !== undefined)
-  const epoch = emptied === undefined ? undefined : origins.emptiedIn(emptied, state)
-  if (epoch === undefined) return false
+  const epochs = state.replicas.flatMap((id) => origins.emptiedIn(id, state) ?? [])
+  if (epochs.length === 0 || epochs.length === state.replicas.length) return false
   const hasNothingOlder = (id: number): boolean => {
     const seen = watched.logs.find(({ log }) => log.broker === id)
-    // A second emptied log may be that of a follower, whose older records were wiped before it was read.
-    if (seen === undefined || origins.emptiedIn(id, state) !== undefined) return false
+    if (seen === undefined || (epochs.length > 1 && isEmptyLog(seen.log))) return false
     const isUntruncated = state.leader === null ? isExact(seen, state.leaderEpoch) : seen.source === 'disk'
-    return isUntruncated && showsNoRecordBefore(epoch, watched, seen)
+    return isUntruncated && showsNoRecordBefore(Math.max(...epochs), watched, seen)
   }
-  return state.replicas.length > 1 && state.replicas.every((id) => id === emptied || hasNothingOlder(id))
+  return state.replicas.every((id) => origins.emptiedIn(id, state) !== undefined || hasNothingOlder(id))
 }
 
 /** Whether the log was read without damage, and neither it nor any other replica was ever seen with an older record. */
