@@ -201,12 +201,21 @@ test.each([
   },
 )
 
-/** Like `ledSinceEpoch5` in epoch 30, with broker 1 declared refilled. Broker 3 also has t-1, in a second directory. */
-async function refilledBesideTwoDirectories(isr: readonly number[], older = logTo(20)) {
+const DIRS = ['/d', '/e', '/unused']
+
+/**
+ * Like `ledSinceEpoch5` in epoch 30, with broker 1 declared refilled. Broker 3 also has t-1 in /e, and nothing in /unused.
+ * The other brokers have `peerDirs`, which is all that the cluster shows about the number of directories.
+ */
+async function refilledBesideOtherDirectories(isr: readonly number[], older = logTo(20), peerDirs = DIRS) {
   const [late, other] = [logTo(6, { 5: 0 }), logTo(4, { 0: 0 }, { logDir: '/e' })]
   const night = await played({
-    clusterId: 'SIMULATED-two-directories',
-    brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/d', '/e'], ...(!isr.includes(id) && { state: 'down' }) })),
+    clusterId: 'SIMULATED-directories',
+    brokers: [1, 2, 3].map((id) => ({
+      id,
+      logDirs: id === 3 ? DIRS : peerDirs,
+      ...(!isr.includes(id) && { state: 'down' }),
+    })),
     topics: [
       {
         name: 't',
@@ -219,7 +228,7 @@ async function refilledBesideTwoDirectories(isr: readonly number[], older = logT
             isr,
             logs: { 1: late, 2: late, 3: older },
           },
-          { partition: 1, assignment: [2, 3], leader: 2, leaderEpoch: 0, isr: [2], logs: { 2: other, 3: other } },
+          { partition: 1, assignment: [2, 3], leader: 2, leaderEpoch: 0, isr: [2], logs: { 2: logTo(4), 3: other } },
         ],
       },
     ],
@@ -232,7 +241,7 @@ async function refilledBesideTwoDirectories(isr: readonly number[], older = logT
       'Recorded',
     )
   }
-  await declare(1, 'refilled', isr.includes(1) ? [] : ['/d', '/e'])
+  await declare(1, 'refilled', isr.includes(1) ? [] : peerDirs)
   for (const id of [2, 3]) await declare(id, 'intact')
   /** Does the steps, answers the question for the disk of broker 3 with these directories, and returns what followed. */
   const stepsAfterMounting = async (mounted: readonly string[]): Promise<string[]> => {
@@ -248,10 +257,18 @@ async function refilledBesideTwoDirectories(isr: readonly number[], older = logT
 
 const ISRS = [[1, 2], [2, 1], [2]]
 
-test.each(ISRS.flatMap((isr) => [[], ['/e']].map((mounted) => [isr, mounted])))(
-  'if %j may have copied an emptied log, and the old one is not in the mounted %j, they are stopped and no record is lost',
-  async (isr, mounted) => {
-    const { stepsAfterMounting, logEnds } = await refilledBesideTwoDirectories(isr)
+const PARTIAL_MOUNTS = [
+  [[], DIRS],
+  [['/e'], DIRS],
+  [['/e'], ['/d']],
+  [['/unused'], ['/d']],
+  [['/e', '/unused'], ['/d']],
+]
+
+test.each(ISRS.flatMap((isr) => PARTIAL_MOUNTS.map((mounts) => [isr, ...mounts])))(
+  'if %j may have copied an emptied log, and the old one is not in the mounted %j (peers have %j), no record is lost',
+  async (isr, mounted, peerDirs) => {
+    const { stepsAfterMounting, logEnds } = await refilledBesideOtherDirectories(isr, logTo(20), peerDirs)
     const steps = await stepsAfterMounting(mounted)
     expect(steps).toEqual(expect.arrayContaining(isr.map((id) => `stop ${id}`)))
     expect(steps).not.toContain('giveUp 3')
@@ -262,13 +279,13 @@ test.each(ISRS.flatMap((isr) => [[], ['/e']].map((mounted) => [isr, mounted])))(
 test.each(ISRS.map((isr) => [isr]))(
   '%j are not stopped while a mounted disk can still clear their log',
   async (isr) => {
-    const { stepsAfterMounting } = await refilledBesideTwoDirectories(isr, logTo(3, { 5: 0 }))
+    const { stepsAfterMounting } = await refilledBesideOtherDirectories(isr, logTo(3, { 5: 0 }))
     expect((await stepsAfterMounting(['/d'])).filter((step) => !step.startsWith('start'))).toEqual(['inspect 3'])
   },
 )
 
 test('a leader that is not declared keeps serving if the old log is mounted, since its records can be saved', async () => {
-  const { stepsAfterMounting, logEnds } = await refilledBesideTwoDirectories([2, 1])
+  const { stepsAfterMounting, logEnds } = await refilledBesideOtherDirectories([2, 1])
   expect((await stepsAfterMounting(['/d'])).filter((step) => step.startsWith('stop'))).toEqual([])
   expect(logEnds()).toEqual([26, 26, 26])
 })
@@ -279,7 +296,7 @@ test.each([
 ])(
   'after the stop of a leader and its follower, a third log that %s leaves a wipe to report: %s',
   async (_, isWiped, third) => {
-    const { stepsAfterMounting } = await refilledBesideTwoDirectories([1, 2], third)
+    const { stepsAfterMounting } = await refilledBesideOtherDirectories([1, 2], third)
     const steps = await stepsAfterMounting([])
     expect(steps).toContain('stop 1')
     expect(steps.some((step) => step.startsWith('acknowledgeWiped'))).toBe(isWiped)

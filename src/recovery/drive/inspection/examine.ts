@@ -179,7 +179,7 @@ async function examineStoppedDisks(
 ): Promise<DiskExamination> {
   const { broker, mounts, lost = [] } = request
   const { dirs, layout, inspection, diagnose } = await readStoppedDisks(assessment, request, ports)
-  const joined = await compareDiskWithLeaders(assessment, inspection, mounts, ports)
+  const joined = await compareDiskWithLeaders(assessment, inspection, mounts, ports, layout?.isComplete)
   const { logs: own, replacedLogs = [] } = joined.event
   const needed = new Set(replacedLogs.flatMap(({ matters, state }) => (matters ? state : [])))
   const spare = own.filter(({ matters, state }) => !matters && !hasRole(broker, state) && !needed.has(state))

@@ -25,9 +25,9 @@ import { endsThatNoLogContinues } from '../../read/tears.js'
 import { kindOfBrokerStop } from './kind-of-stop.js'
 import {
   hasAnyFolder,
-  isEveryDirectoryRead,
   type LogLoadedAtStart,
   logsLoadedAtStart,
+  mayHaveEveryDirectory,
   type ReplicaFolders,
   replicaFoldersIn,
 } from './loaded-logs.js'
@@ -175,12 +175,14 @@ function refuseForeign(assessment: Assessment, inspection: Inspection, source: s
  * A follower that starts truncates whatever its leader lacks. For example, the disk has offsets 0 to 14 and the elected leader
  * only 0 to 12, so the log `matters`: 13 and 14 must be saved first. A log also matters if its leader's log is unknown.
  * @param mounts where the directories were read. Empty for an imported inspection.
+ * @param isComplete the directories were taken from the broker's own settings
  */
 export async function compareDiskWithLeaders(
   assessment: Assessment,
   inspection: Inspection,
   mounts: readonly string[],
   ports: Omit<InspectionImportPorts, 'memory' | 'progress'>,
+  isComplete = false,
 ): Promise<DiskReadResult> {
   const { broker, directories } = inspection
   const { snapshot, planning, isLive } = assessment.reading
@@ -196,7 +198,7 @@ export async function compareDiskWithLeaders(
     mounts.some((path) => parseHostPath(path) !== null) &&
     brokerDisksLookup(assessment.incident)(broker).pending.some(({ disks }) => disks === 'emptied')
   const replicas = isRestEmptied ? own.filter(hasAnyFolder) : own
-  const loaded = logsLoadedAtStart(assessment, inspection, replicas)
+  const loaded = logsLoadedAtStart(assessment, inspection, replicas, isComplete)
   const old = logsLoadedAtStart(assessment, inspection, replaced)
   const led = [...loaded, ...old]
     .filter(({ log }) => log !== null)
@@ -238,7 +240,7 @@ export async function compareDiskWithLeaders(
   const logs = loaded.flatMap(compared)
   const replacedLogs = old.flatMap(compared)
   // A read of all directories reports the duplicate folders as a fault, and one follows the stop if the host is reached.
-  if (replaced.length > 0 && !mounts.some(parseHostPath) && !isEveryDirectoryRead(assessment, inspection))
+  if (replaced.length > 0 && !mounts.some(parseHostPath) && !mayHaveEveryDirectory(assessment, inspection))
     notes.push(replacedLogsText(broker, replaced))
   const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)
   const absent = loaded.filter(({ isFolderMissing, log }) => isFolderMissing && log === null).map(({ state }) => state)
@@ -263,7 +265,7 @@ export async function compareDiskWithLeaders(
       absent: own.flatMap((replica) => (hasAnyFolder(replica) ? [] : partitionName(replica.state))),
     }),
   }
-  const taken = [...loaded, ...old].filter(({ log }) => log !== null).length - recreated.length
+  const taken = [...loaded, ...old].filter((one) => one.log !== null && !one.isFolderMissing && !one.isRecreated).length
   const verdict =
     recreated.length === 0
       ? ''

@@ -83,14 +83,16 @@ export function hasAnyFolder({ current, rejected, aside }: ReplicaFolders): bool
  * Kafka truncates a log at its first bad batch, ignores a stray or a folder with the wrong topic id, and creates an empty log
  * where it finds nothing to load. For example, if the only folder of orders-0 is a stray with offsets 0 to 99, then `log` is
  * empty, `isRecreated` is set, and `salvageable` has the 100 offsets.
+ * @param isComplete the directories were taken from the broker's own settings
  */
 export function logsLoadedAtStart(
   assessment: Assessment,
   inspection: Inspection,
   replicas: readonly ReplicaFolders[],
+  isComplete = false,
 ): LogLoadedAtStart[] {
   const { broker } = inspection
-  const isSurelyAbsent = surelyAbsentTest(assessment, inspection)
+  const isSurelyAbsent = surelyAbsentTest(assessment, inspection, isComplete)
   const isNewlyAssigned = newlyAssignedTest(assessment, inspection)
   return replicas.map((replica): LogLoadedAtStart => {
     const { state, current, rejected } = replica
@@ -98,11 +100,9 @@ export function logsLoadedAtStart(
     const isFolderMissing = !hasAnyFolder(replica)
     // Kafka refuses to start if two log directories each have a folder of the same name. So if a folder that Kafka
     // rejects was found, assume that no unread directory holds a loadable folder for this replica.
-    const loadsNothing = (needsNoTrace: boolean): boolean =>
-      first === undefined && (rejected.length > 0 || isSurelyAbsent(replica, needsNoTrace))
-    if (loadsNothing(state.leader !== null) && isNewlyAssigned(replica))
-      return { state, log: emptyLog(broker), isFolderMissing, problems: [] }
-    const isRecreated = state.replicas.includes(broker) && loadsNothing(false)
+    const loadsNothing = first === undefined && (rejected.length > 0 || isSurelyAbsent(replica))
+    if (loadsNothing && isNewlyAssigned(replica)) return { state, log: emptyLog(broker), isFolderMissing, problems: [] }
+    const isRecreated = state.replicas.includes(broker) && loadsNothing
     const onDisk = first === undefined ? null : logIn(broker, first)
     const loaded = onDisk === null ? null : logTruncatedTo(onDisk, first?.loaded?.endOffset ?? onDisk.logEndOffset)
     const log = isRecreated ? emptyLog(broker) : loaded
@@ -208,30 +208,37 @@ function newlyAssignedTest({ incident }: Assessment, inspection: Inspection): (r
 /**
  * Returns a test for whether a replica without a loadable folder is really absent, and not in a directory that was left
  * out. For example, only /data/a of two directories is read, and orders-0 is in /data/b. Treating that replica as empty
- * would let its records be truncated unsaved. If the controllers do not list the directories, the test also needs a
- * trace of the loss, unless `needsNoTrace` is set: a blank directory, a renamed folder or a checkpoint entry.
+ * would let its records be truncated unsaved.
+ *
+ * If the controllers do not list the directories, their number is only a guess, since a broker can have more than its
+ * peers. The test then needs a trace of this replica, which is a renamed folder or a checkpoint entry. Without one:
+ * - If the partition has a leader, only the broker's own settings prove that no directory is left out.
+ * - If it is offline, a blank directory counts as a replaced disk. That guess is the safer one, because a start could
+ *   otherwise elect an empty log, and wipe all other replicas.
  */
 function surelyAbsentTest(
   assessment: Assessment,
   inspection: Inspection,
-): (replica: ReplicaFolders, needsNoTrace?: boolean) => boolean {
+  isComplete: boolean,
+): (replica: ReplicaFolders) => boolean {
   const directories = inspectedLogDirsOf(inspection)
-  const isAllRead = isEveryDirectoryRead(assessment, inspection)
+  const mayBeAllRead = mayHaveEveryDirectory(assessment, inspection)
   const isRegistered = registeredDirCountOf(assessment, inspection.broker) > 0
   const missing = new Set(directories.flatMap(({ missingLogs = [] }) => missingLogs))
   const isAnyBlank = directories.some(({ logs }) => logs.length === 0)
-  return ({ state, aside }, needsNoTrace = false) => {
+  return ({ state, aside }) => {
     // If the current log is gone, Kafka may promote a -future folder in its place, so the replica may not start empty.
-    if (!isAllRead || aside.some(({ role }) => role === 'future')) return false
-    return needsNoTrace || isRegistered || isAnyBlank || aside.length > 0 || missing.has(partitionName(state))
+    if (!mayBeAllRead || aside.some(({ role }) => role === 'future')) return false
+    if (isRegistered || aside.length > 0 || missing.has(partitionName(state))) return true
+    return state.leader === null ? isAnyBlank : isComplete
   }
 }
 
 /**
- * Whether the inspection has all log directories of its broker. Only the controllers know how many a stopped broker
- * has. Without that number, it needs as many as any broker was seen with.
+ * Whether the inspection may have all log directories of its broker. Only the controllers know how many a stopped broker
+ * has. Without that number, it needs as many as any broker was seen with, which is no proof.
  */
-export function isEveryDirectoryRead(assessment: Assessment, inspection: Inspection): boolean {
+export function mayHaveEveryDirectory(assessment: Assessment, inspection: Inspection): boolean {
   const { partitions, failedDirs } = assessment.incident.progress
   const seen = [
     ...(assessment.reading.snapshot.logDirs ?? []),

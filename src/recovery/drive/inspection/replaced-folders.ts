@@ -6,7 +6,7 @@ import { servesLog } from '../../../incident/updates/replaced-logs.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { pathOnHost } from '../../../lib/files/host-path.js'
-import { isEveryDirectoryRead, type ReplicaFolders } from './loaded-logs.js'
+import { mayHaveEveryDirectory, type ReplicaFolders } from './loaded-logs.js'
 
 /**
  * Separates the replaced logs from the folders that stand for a broker's unavailable replicas.
@@ -44,7 +44,7 @@ function unreadNewLogTest(assessment: Assessment, inspection: Inspection): (repl
   const { broker } = inspection
   const { failedDirs, partitions } = assessment.incident.progress
   const failed = failedDirs.filter((dir) => dir.broker === broker)
-  if (failed.length === 0 || isEveryDirectoryRead(assessment, inspection)) return () => false
+  if (failed.length === 0 || mayHaveEveryDirectory(assessment, inspection)) return () => false
   const isFailed = (path: string | null): boolean => failed.some((dir) => dir.path === path)
   const { pending } = brokerDisksLookup(assessment.incident)(broker)
   const mounts = pending.flatMap((fact) => (isFailed(fact.logDir) ? fact.mounts : []))
