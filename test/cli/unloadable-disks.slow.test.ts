@@ -77,6 +77,12 @@ function emptyVolume(disk: string): void {
   writeFileSync(join(disk, 'meta.properties'), meta.replace(/directory.id=.*/, 'directory.id=AAAAAAAAQACAAAAAAAAAqg'))
 }
 
+async function startEmptied(night: Awaited<ReturnType<typeof outage>>): Promise<void> {
+  await night.simulator.apply({ replaceLogDir: { broker: 1, path: '/a', electedAtOnce: true } })
+  await night.simulator.apply({ brokerUp: 1 })
+  await vi.waitFor(() => expect(night.simulator.inspect().partition('t', 0)).toMatchObject({ isr: [1, 2] }), 10_000)
+}
+
 const FAULTS: readonly [string, (disk: string) => void, RegExp][] = [
   ['a stray', (disk) => renameSync(join(disk, 't-0'), join(disk, STRAY)), /records are still in \S+-stray/],
   ['no topic id', (disk) => rmSync(join(disk, 't-0', 'partition.metadata')), /disk.t-0 .* has no topic id/],
@@ -86,26 +92,55 @@ const FAULTS: readonly [string, (disk: string) => void, RegExp][] = [
     /another topic of that name: Kafka does not load \S+t-0/,
   ],
   ['a missing folder', (disk) => rmSync(join(disk, 't-0'), { recursive: true }), /no log directory has its folder/],
-  ['a new volume', emptyVolume, /no log directory has its folder/],
 ]
 
 describe.each(['mounted', 'imported'] as const)('a disk that is declared intact, and %s', (how) => {
-  test.each(FAULTS)('holds the start with %s, and a start all the same raises the alarm', async (_, spoil, why) => {
-    const night = await outage()
-    spoil(night.disk)
-    const said = await night.reads[how]()
-    expect(said).toMatch(/It is not intact: the broker would start with empty logs of t-0/)
-    expect(said).toMatch(why)
-    expect(await night.endOnDisk()).toBe(0)
-    expect((await night.next()).kind).not.toBe('start')
+  const withNewVolume = ['a new volume', emptyVolume, /no log directory has its folder/] as const
+  test.each([...FAULTS, withNewVolume])(
+    'holds the start with %s, and a start all the same raises the alarm',
+    async (_, spoil, why) => {
+      // Only the controllers can show that the new volume is all that the broker has.
+      const night = await outage({ bootstrapController: spoil === emptyVolume })
+      spoil(night.disk)
+      const said = await night.reads[how]()
+      expect(said).toMatch(/It is not intact: the broker would start with empty logs of t-0/)
+      expect(said).toMatch(why)
+      expect(await night.endOnDisk()).toBe(0)
+      expect((await night.next()).kind).not.toBe('start')
+      await startEmptied(night)
+      const { alarms } = await night.json('status')
+      expect(alarms).toContainEqual(
+        expect.objectContaining({ code: 'wiped', text: expect.stringContaining('t-0: broker 2 up to 80') }),
+      )
+    },
+  )
 
-    await night.simulator.apply({ replaceLogDir: { broker: 1, path: '/a', electedAtOnce: true } })
-    await night.simulator.apply({ brokerUp: 1 })
-    await vi.waitFor(() => expect(night.simulator.inspect().partition('t', 0)).toMatchObject({ isr: [1, 2] }), 10_000)
-    const { alarms } = await night.json('status')
-    expect(alarms).toContainEqual(
-      expect.objectContaining({ code: 'wiped', text: expect.stringContaining('t-0: broker 2 up to 80') }),
-    )
+  test.each([[['/a']], [['/a', '/b']]])(
+    'keeps a blank volume from leading, although it may not be all of %j',
+    async (logDirs) => {
+      const night = await outage({ logDirs })
+      emptyVolume(night.disk)
+      expect(await night.reads[how]()).toContain('A directory is blank, so those logs may be lost')
+      expect(await night.endOnDisk()).toBeUndefined()
+      await night.declare('intact', [])
+      await night.walk(async ({ kind }) => !['start', 'giveUp'].includes(kind))
+      expect(night.simulator.inspect().partition('t', 0)).toMatchObject({ leader: 2 })
+      expect(await night.next()).toMatchObject({ kind: 'giveUp', broker: 1 })
+      await night.declare('emptied', [])
+      expect(await night.next()).toMatchObject({ kind: 'start', broker: 1 })
+    },
+  )
+
+  test('restores the records that a blank volume wipes if it is started all the same', async () => {
+    const night = await outage()
+    emptyVolume(night.disk)
+    await night.reads[how]()
+    await startEmptied(night)
+    await night.walk()
+    expect(night.simulator.inspect().partition('t', 0)!.logs.get(2)).toMatchObject({
+      logEndOffset: 80,
+      epochs: [[2, 0]],
+    })
   })
 
   test('has lost nothing in an empty folder without a topic id', async () => {

@@ -208,6 +208,7 @@ const DIRS = ['/d', '/e', '/unused']
  * The other brokers have `peerDirs`, which is all that the cluster shows about the number of directories.
  */
 async function refilledBesideOtherDirectories(isr: readonly number[], older = logTo(20), peerDirs = DIRS) {
+  const peer = Math.max(...isr)
   const [late, other] = [logTo(6, { 5: 0 }), logTo(4, { 0: 0 }, { logDir: '/e' })]
   const night = await played({
     clusterId: 'SIMULATED-directories',
@@ -228,7 +229,14 @@ async function refilledBesideOtherDirectories(isr: readonly number[], older = lo
             isr,
             logs: { 1: late, 2: late, 3: older },
           },
-          { partition: 1, assignment: [2, 3], leader: 2, leaderEpoch: 0, isr: [2], logs: { 2: logTo(4), 3: other } },
+          {
+            partition: 1,
+            assignment: [peer, 3],
+            leader: peer,
+            leaderEpoch: 0,
+            isr: [peer],
+            logs: { [peer]: logTo(4), 3: other },
+          },
         ],
       },
     ],
@@ -252,7 +260,7 @@ async function refilledBesideOtherDirectories(isr: readonly number[], older = lo
     return done
   }
   const logEnds = () => contentsOf(night.simulator)[0]?.logs.map(({ logEndOffset }) => logEndOffset)
-  return { stepsAfterMounting, logEnds }
+  return { ...night, declare, stepsAfterMounting, logEnds }
 }
 
 const ISRS = [[1, 2], [2, 1], [2]]
@@ -272,6 +280,17 @@ test.each(ISRS.flatMap((isr) => PARTIAL_MOUNTS.map((mounts) => [isr, ...mounts])
     const steps = await stepsAfterMounting(mounted)
     expect(steps).toEqual(expect.arrayContaining(isr.map((id) => `stop ${id}`)))
     expect(steps).not.toContain('giveUp 3')
+    expect(logEnds()).toEqual([26, 26, 26])
+  },
+)
+
+test.each([[['/unused']], [['/e', '/unused']]])(
+  'once the emptied leader is stopped, a blank directory among the mounted %j does not show that the old log is gone',
+  async (mounted) => {
+    const { walk, declare, logEnds } = await refilledBesideOtherDirectories([1], logTo(20), ['/d'])
+    await walk(async ({ kind }) => kind !== 'declare' && kind !== 'start')
+    await declare(3, 'intact', mounted)
+    await walk()
     expect(logEnds()).toEqual([26, 26, 26])
   },
 )

@@ -98,7 +98,7 @@ function disksOf(
       .map(({ path, partitions }) => [path, new Set(partitions)]),
   )
   const handled = progress.disks.find((disk) => disk.broker === broker)
-  const absent = new Set(handled?.absent)
+  const [absent, maybeEmptied] = [new Set(handled?.absent), new Set(handled?.maybeEmptied)]
   // Prefer the directories that a log copy writes to: they are the real disk, while a mount may be only an image.
   const written = whole?.disks === 'intact' ? dirsOfTarget(progress, broker) : null
   const mounts = written ?? [...new Set(pending.flatMap((fact) => fact.mounts))]
@@ -168,7 +168,7 @@ function disksOf(
         whole?.by === 'operator' &&
         seen?.source !== 'disk' &&
         (whole.isRefilled || isSurelyEmptied(seenEmpty(partition)))
-      return fate === 'kept' && isDisputed ? 'unsure' : fate
+      return fate === 'kept' && (isDisputed || isAmong(maybeEmptied, partition)) ? 'unsure' : fate
     },
   }
 }

@@ -78,6 +78,7 @@ const disk = z.object({
   inspectedAt: date.exactOptional(),
   brokerEpoch: z.int().exactOptional(),
   absent: z.array(z.string()).exactOptional(),
+  maybeEmptied: z.array(z.string()).exactOptional(),
   stop: z.enum(['clean', 'unclean']).exactOptional(),
   isFlushed: z.literal(true).exactOptional(),
 } satisfies Fields<HandledDisk>)

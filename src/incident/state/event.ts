@@ -158,7 +158,7 @@ export type IncidentEvent = { readonly at: Date } & (
       /** How the broker stopped, and the values by which a later reading can tell that it has run since. */
       readonly marks?: Pick<
         HandledDisk,
-        'inspectedAt' | 'brokerEpoch' | 'stop' | 'isFlushed' | 'absent' | 'isProvisional'
+        'inspectedAt' | 'brokerEpoch' | 'stop' | 'isFlushed' | 'absent' | 'maybeEmptied' | 'isProvisional'
       >
     }
   /** The disk's share of these partitions was saved by `salvage take --log-dir`. */

@@ -208,6 +208,11 @@ export interface HandledDisk {
   readonly brokerEpoch?: number
   /** If a directory is emptied, the names of the partitions that none of the broker's other directories holds. */
   readonly absent?: readonly string[]
+  /**
+   * The names of the partitions whose folders were not found, if a directory that was read is blank. Either that one
+   * has replaced their disk, or they are in a directory that was left out.
+   */
+  readonly maybeEmptied?: readonly string[]
   /** The kind of stop that the controller will assume at the broker's next start. Absent if unknown. */
   readonly stop?: StopKind
   /** Set if the broker's last shutdown is known to have been orderly, and to have flushed all records. */

@@ -2,6 +2,7 @@ import { type ReplicaLog, showsDeletion } from '../../kafka/cluster/replica-log.
 import { lastLeader, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
 import { mergeRanges } from '../../kafka/replication/ranges.js'
+import { isUnderFirstLeader } from '../../kafka/replication/truncation.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { afterRunOnNewDisks } from '../detectors/declarations.js'
 import { hasRecordsBeforeEpoch } from '../detectors/held-logs.js'
@@ -119,7 +120,10 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
     isUntruncated(progress, broker) &&
     !hasLostData &&
     progress.partitions.every(
-      ({ state }) => state?.offlineReplicas.includes(broker) !== true || found.has(partitionName(state)),
+      ({ state }) =>
+        state?.offlineReplicas.includes(broker) !== true ||
+        found.has(partitionName(state)) ||
+        isUnderFirstLeader(state),
     )
   const sound = logs.flatMap(({ state, log, isRecreated }) =>
     log !== null && isOriginal(state, log) && !damaged.has(partitionName(state)) && !isRecreated && !hasLostData
@@ -131,13 +135,17 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
     progress: {
       ...withEarlierDoubtsSettled(progress, broker, sound),
       partitions,
-      disks: withDiskUpdated(progress, broker, ({ stop: _, isFlushed: __, absent: ___, compared = [], ...disk }) => ({
-        ...disk,
-        ...marks,
-        ...(!isAllRead && { compared: [...new Set([...compared, ...found])] }),
-        readAt: event.at,
-        read: [...new Set([...disk.read, ...mounts])],
-      })),
+      disks: withDiskUpdated(
+        progress,
+        broker,
+        ({ stop: _, isFlushed: __, absent: ___, maybeEmptied: ____, compared = [], ...disk }) => ({
+          ...disk,
+          ...marks,
+          ...(!isAllRead && { compared: [...new Set([...compared, ...found])] }),
+          readAt: event.at,
+          read: [...new Set([...disk.read, ...mounts])],
+        }),
+      ),
       nodes: changedNodes(progress, [], ({ id }) => (id === broker && isAllRead ? { isUnread: false } : {})),
     },
   }

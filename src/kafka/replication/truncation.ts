@@ -1,5 +1,6 @@
 import { count } from '../../lib/text/wording.js'
 import type { EpochStart, ReplicaLog } from '../cluster/replica-log.js'
+import type { PartitionState } from '../cluster/snapshot.js'
 
 /** The parts of a log on which truncation depends. The end offset is exclusive. */
 export type EpochHistory = Pick<ReplicaLog, 'logStartOffset' | 'logEndOffset' | 'epochs'>
@@ -77,4 +78,9 @@ export function partialEpochsText(log: ReplicaLog): string | null {
   if (log.epochCoverage !== 'partial') return null
   const known = count(epochsKnownFrom(log))
   return `the log of broker ${log.broker} starts at ${count(log.logStartOffset)}, but its leader epochs are known only from ${known}: older records may have been deleted and be readable again, and Kafka does not detect whether they differ between replicas`
+}
+
+/** Whether a partition still has its first leader. Every follower's log is then a prefix of that leader's, read or not. */
+export function isUnderFirstLeader({ leader, leaderEpoch }: PartitionState): boolean {
+  return leader !== null && leaderEpoch === 0
 }

@@ -7,7 +7,7 @@ import type { IncidentStores } from '../../../incident/incident-stores.js'
 import { hostPath } from '../../../lib/files/host-path.js'
 import { loadOrNothing } from '../../read/read-directories.js'
 import type { DiskExamination, DiskExaminationRequest } from './examine.js'
-import { hasAnyFolder, replicaFoldersIn } from './loaded-logs.js'
+import { hasAnyFolder, registeredDirsOf, replicaFoldersIn } from './loaded-logs.js'
 import { evidenceOfLogNewerThanInspection } from './outdated-inspection.js'
 
 /**
@@ -22,9 +22,9 @@ export async function whyLogDirsMayBeWrong(
   { broker, disks, inspection }: DiskExamination & DiskExaminationRequest,
   stores: IncidentStores,
 ): Promise<string | null> {
-  const { controllers, partitions } = assessment.reading.snapshot
+  const { partitions } = assessment.reading.snapshot
   const dirs = inspectedLogDirsOf(inspection)
-  const registered = controllers?.history?.brokers.get(broker)?.directories ?? []
+  const registered = registeredDirsOf(assessment, broker)
   const unread = registered.filter((id) => !dirs.some(({ directoryId }) => directoryId === id))
   // Every directory id that the broker registered with the controllers was read, so these are the right directories.
   if (registered.length > 0 && unread.length === 0) return null

@@ -28,6 +28,7 @@ import {
   type LogLoadedAtStart,
   logsLoadedAtStart,
   mayHaveEveryDirectory,
+  mayHaveReplacedDisk,
   type ReplicaFolders,
   replicaFoldersIn,
 } from './loaded-logs.js'
@@ -245,6 +246,9 @@ export async function compareDiskWithLeaders(
   const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)
   const absent = loaded.filter(({ isFolderMissing, log }) => isFolderMissing && log === null).map(({ state }) => state)
   if (absent.length > 0) notes.push(`The directories that were read lack ${partitionsText(absent)}: is one left out?`)
+  const maybeEmptied = mayHaveReplacedDisk(assessment, inspection) ? absent : []
+  if (maybeEmptied.length > 0)
+    notes.push('A directory is blank, so those logs may be lost. If its disk was replaced, declare it emptied.')
   const unchecked = loaded.flatMap(({ isPartlyChecked, state }) =>
     isPartlyChecked && state.leader === null ? state : [],
   )
@@ -261,6 +265,7 @@ export async function compareDiskWithLeaders(
     ...(mounts.length === 0 ? { inspectedAt: new Date(inspection.inspectedAt) } : {}),
     ...(brokerEpoch === undefined ? {} : { brokerEpoch }),
     ...(!isLive && isPartial && { isProvisional: true as const }),
+    ...(maybeEmptied.length > 0 && { maybeEmptied: maybeEmptied.map(partitionName) }),
     ...(isRestEmptied && {
       absent: own.flatMap((replica) => (hasAnyFolder(replica) ? [] : partitionName(replica.state))),
     }),

@@ -11,6 +11,7 @@ import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { logTruncatedTo, type ReplicaLog, replicaLogOf } from '../../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState, partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
 import { emptyLog } from '../../../kafka/replication/return-effect.js'
+import { isUnderFirstLeader } from '../../../kafka/replication/truncation.js'
 import { count } from '../../../lib/text/wording.js'
 
 /** A partition's folder from an inspection, with the log directory that holds it. */
@@ -94,7 +95,7 @@ export function logsLoadedAtStart(
   const { broker } = inspection
   const isSurelyAbsent = surelyAbsentTest(assessment, inspection, isComplete)
   const isNewlyAssigned = newlyAssignedTest(assessment, inspection)
-  return replicas.map((replica): LogLoadedAtStart => {
+  return replicas.flatMap((replica): LogLoadedAtStart | [] => {
     const { state, current, rejected } = replica
     const [first] = current
     const isFolderMissing = !hasAnyFolder(replica)
@@ -102,6 +103,8 @@ export function logsLoadedAtStart(
     // rejects was found, assume that no unread directory holds a loadable folder for this replica.
     const loadsNothing = first === undefined && (rejected.length > 0 || isSurelyAbsent(replica))
     if (loadsNothing && isNewlyAssigned(replica)) return { state, log: emptyLog(broker), isFolderMissing, problems: [] }
+    // A partition that looks new is no sign of a directory that was left out. If it is in one, a start truncates nothing.
+    if (isFolderMissing && isUnderFirstLeader(state) && isNewlyAssigned(replica)) return []
     const isRecreated = state.replicas.includes(broker) && loadsNothing
     const onDisk = first === undefined ? null : logIn(broker, first)
     const loaded = onDisk === null ? null : logTruncatedTo(onDisk, first?.loaded?.endOffset ?? onDisk.logEndOffset)
@@ -211,10 +214,9 @@ function newlyAssignedTest({ incident }: Assessment, inspection: Inspection): (r
  * would let its records be truncated unsaved.
  *
  * If the controllers do not list the directories, their number is only a guess, since a broker can have more than its
- * peers. The test then needs a trace of this replica, which is a renamed folder or a checkpoint entry. Without one:
- * - If the partition has a leader, only the broker's own settings prove that no directory is left out.
- * - If it is offline, a blank directory counts as a replaced disk. That guess is the safer one, because a start could
- *   otherwise elect an empty log, and wipe all other replicas.
+ * peers. The test then needs a trace of this replica, which is a renamed folder or a checkpoint entry, or the broker's
+ * own settings. For an offline partition, the settings count only beside a blank directory, because the last copy may be
+ * on a volume that was taken out of log.dirs.
  */
 function surelyAbsentTest(
   assessment: Assessment,
@@ -223,14 +225,14 @@ function surelyAbsentTest(
 ): (replica: ReplicaFolders) => boolean {
   const directories = inspectedLogDirsOf(inspection)
   const mayBeAllRead = mayHaveEveryDirectory(assessment, inspection)
-  const isRegistered = registeredDirCountOf(assessment, inspection.broker) > 0
+  const isRegistered = registeredDirsOf(assessment, inspection.broker).length > 0
   const missing = new Set(directories.flatMap(({ missingLogs = [] }) => missingLogs))
   const isAnyBlank = directories.some(({ logs }) => logs.length === 0)
   return ({ state, aside }) => {
     // If the current log is gone, Kafka may promote a -future folder in its place, so the replica may not start empty.
     if (!mayBeAllRead || aside.some(({ role }) => role === 'future')) return false
     if (isRegistered || aside.length > 0 || missing.has(partitionName(state))) return true
-    return state.leader === null ? isAnyBlank : isComplete
+    return isComplete && (state.leader !== null || isAnyBlank)
   }
 }
 
@@ -256,9 +258,21 @@ export function mayHaveEveryDirectory(assessment: Assessment, inspection: Inspec
   const atLeast = failedDirs.filter(({ broker }) => broker === inspection.broker).length + 1
   // A directory and an image of it have the same id, and count once.
   const read = new Set(inspectedLogDirsOf(inspection).map(({ directoryId, path }) => directoryId ?? path)).size
-  return read >= (registeredDirCountOf(assessment, inspection.broker) || Math.max(atLeast, ...counts))
+  return read >= (registeredDirsOf(assessment, inspection.broker).length || Math.max(atLeast, ...counts))
 }
 
-function registeredDirCountOf({ reading }: Assessment, broker: number): number {
-  return reading.snapshot.controllers?.history?.brokers.get(broker)?.directories.length ?? 0
+/**
+ * Whether a directory without logs may be a replaced disk. One that the broker has registered with the controllers is
+ * merely unused.
+ */
+export function mayHaveReplacedDisk(assessment: Assessment, inspection: Inspection): boolean {
+  const registered = registeredDirsOf(assessment, inspection.broker)
+  return inspectedLogDirsOf(inspection).some(
+    ({ logs, directoryId }) => logs.length === 0 && !registered.includes(directoryId ?? ''),
+  )
+}
+
+/** The ids of the log directories with which the broker last registered. Empty if the controllers do not show them. */
+export function registeredDirsOf({ reading }: Assessment, broker: number): readonly string[] {
+  return reading.snapshot.controllers?.history?.brokers.get(broker)?.directories ?? []
 }
