@@ -120,7 +120,7 @@ describe.each(['mounted', 'imported'] as const)('a disk that is declared intact,
     async (logDirs) => {
       const night = await outage({ logDirs })
       emptyVolume(night.disk)
-      expect(await night.reads[how]()).toContain('A directory is blank, so those logs may be lost')
+      expect(await night.reads[how]()).toContain('One directory is blank')
       expect(await night.endOnDisk()).toBeUndefined()
       await night.declare('intact', [])
       await night.walk(async ({ kind }) => !['start', 'giveUp'].includes(kind))
@@ -198,6 +198,15 @@ describe.each(['mounted', 'imported'] as const)('a disk that is declared intact,
     await night.reads[how]([night.disk, other])
     expect(await night.endOnDisk()).toBe(0)
   })
+})
+
+test('no one is advised to declare a readable disk emptied because one of its directories is blank', async () => {
+  const night = await outage({ logDirs: ['/a', '/b'] })
+  emptyVolume(night.disk)
+  await night.declare('readable')
+  const said = await night.readAndSave()
+  expect(said).toContain('is one left out?')
+  expect(said).not.toContain('declare it emptied')
 })
 
 test.each(FAULTS.slice(0, 2))('the records that only %s holds are saved and replayed', async (_, spoil) => {

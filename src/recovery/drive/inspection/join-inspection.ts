@@ -188,6 +188,7 @@ export async function compareDiskWithLeaders(
   const { broker, directories } = inspection
   const { snapshot, planning, isLive } = assessment.reading
   const isUp = planning.brokers.get(broker) === 'up'
+  const disks = brokerDisksLookup(assessment.incident)(broker)
   const all = replicaFoldersIn(inspection, snapshot.partitions).filter(
     (replica) => hasAnyFolder(replica) || replica.state.replicas.includes(broker),
   )
@@ -197,7 +198,7 @@ export async function compareDiskWithLeaders(
   const isRestEmptied =
     !isUp &&
     mounts.some((path) => parseHostPath(path) !== null) &&
-    brokerDisksLookup(assessment.incident)(broker).pending.some(({ disks }) => disks === 'emptied')
+    disks.pending.some((fact) => fact.disks === 'emptied')
   const replicas = isRestEmptied ? own.filter(hasAnyFolder) : own
   const loaded = logsLoadedAtStart(assessment, inspection, replicas, isComplete)
   const old = logsLoadedAtStart(assessment, inspection, replaced)
@@ -246,9 +247,8 @@ export async function compareDiskWithLeaders(
   const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)
   const absent = loaded.filter(({ isFolderMissing, log }) => isFolderMissing && log === null).map(({ state }) => state)
   if (absent.length > 0) notes.push(`The directories that were read lack ${partitionsText(absent)}: is one left out?`)
-  const maybeEmptied = mayHaveReplacedDisk(assessment, inspection) ? absent : []
-  if (maybeEmptied.length > 0)
-    notes.push('A directory is blank, so those logs may be lost. If its disk was replaced, declare it emptied.')
+  const maybeEmptied = disks.returns && mayHaveReplacedDisk(assessment, inspection) ? absent : []
+  if (maybeEmptied.length > 0) notes.push('One directory is blank. If it has replaced their disk, declare it emptied.')
   const unchecked = loaded.flatMap(({ isPartlyChecked, state }) =>
     isPartlyChecked && state.leader === null ? state : [],
   )
