@@ -284,9 +284,8 @@ function unknownPartitionTexts(
     const some = byCause.get(cause)
     if (some === undefined) return []
     const losses = some.flatMap(({ unknownLosses }) => unknownLosses.filter((loss) => loss.cause === cause))
-    const whose = some.length === 1 ? 'its' : 'their'
     const named = some.length > 2 ? ` (${someNames(some)})` : ''
-    return `${partitionsText(some)} may have lost ${whose} newest records: ${unknownLossText(losses, 'why')}${named}`
+    return `${partitionsText(some)} may have lost records: ${unknownLossText(losses, 'why')}${named}`
   })
 }
 

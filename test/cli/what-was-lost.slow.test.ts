@@ -78,7 +78,7 @@ describe('a total loss', () => {
       /^Incident .*\nLOST ENTIRELY +audit-0 [\s\S]*\nPARTITION .*\naudit-0 +ALL /,
     )
     expect(unwrapped((await night.run('incident', 'show')).stdout)).toContain(
-      'accounts-0 may have lost its newest records: broker 1 lost its disk',
+      'accounts-0 may have lost records: broker 1 lost its disk',
     )
     expect((await night.run('incident', 'show', '--markdown')).stdout).toContain('--- |\n| LOST ENTIRELY | audit-0 ')
     expect((await json(night, 'incident', 'show')).totals.lostEntirely).toEqual([

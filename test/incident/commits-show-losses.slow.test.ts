@@ -33,7 +33,7 @@ async function statusAfterStart(offset: number, leaderEpoch: number | undefined)
 
 test.each([0, undefined])('a commit beyond the returned log is a doubt, with leader epoch %s', async (leaderEpoch) => {
   const status = await statusAfterStart(31, leaderEpoch)
-  expect(status).toContain('t-0 may have lost its newest records')
+  expect(status).toContain('t-0 may have lost records')
   expect(status).toContain('Missing: 21 offsets of t-0, which a consumer group had consumed')
   expect(status).toContain('all is well apart from that loss:')
 })

@@ -28,5 +28,5 @@ test.each([2, 5])('a disk with records of epoch %i is saved under restored contr
   await run('declare', '--broker', '3', '--disks', 'intact', '--log-dir', disk)
   expect(unwrapped((await run('recover', '--yes')).stdout)).toMatch(/Saved 100 records.*Start broker 3/)
   await simulator.apply({ brokerUp: 3 })
-  expect(unwrapped((await run('recover', '--yes')).stdout)).toContain('t-0 may have lost its newest records')
+  expect(unwrapped((await run('recover', '--yes')).stdout)).toContain('t-0 may have lost records')
 })

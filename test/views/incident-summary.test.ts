@@ -49,7 +49,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
     'Replayed: 8 records.',
     'Not saved yet: 8 offsets of orders-0 payments-0, last seen in offline replicas on broker 2.',
     'Not replayed: 4 saved offsets of orders-0 payments-0 (no replay has sent them).',
-    'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read; any other logs on broker 3 were not compared with the leaders.',
+    'Unknown: payments-0 may have lost records: the log on broker 3 was not read; any other logs on broker 3 were not compared with the leaders.',
     'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
     'Saved in /salvages/first',
   ])
@@ -128,9 +128,7 @@ test('an unknown loss names the lost disk, and is not shown as a number', () => 
     width: null,
     all: true,
   })
-  expect(text).toContainEqual(
-    expect.stringMatching(/ledger-0 may have lost its newest records: broker 6 lost its disk$/),
-  )
+  expect(text).toContainEqual(expect.stringMatching(/ledger-0 may have lost records: broker 6 lost its disk$/))
   expect(text).toContainEqual(expect.stringMatching(/^ledger-0 +unknown .* broker 6: disk lost$/))
 })
 

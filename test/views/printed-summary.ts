@@ -66,7 +66,7 @@ export interface PrintedSummary {
   /** Offsets beside `truncated`, of which only a group's commit tells. */
   readonly missing: NamedOffsets
   readonly lostEntirely: NamedBrokers
-  /** The partitions that "may have lost" their newest records. */
+  /** The partitions that "may have lost records". */
   readonly unknown: NamedBrokers
   /** The brokers whose logs were not compared with the leaders. */
   readonly notCompared: readonly number[]
@@ -85,7 +85,8 @@ const NAMES = `(?<names>${NAME}(?: (?:and )?${NAME})*)(?: and (?<more>${NUMBER})
 const BROKERS = String.raw`brokers? (?<brokers>\d+(?:(?:,| and) \d+)*)`
 const OFFSETS_OF = `(?<offsets>${NUMBER}) (?:saved )?offsets? of ${NAMES}`
 const INTERNAL = `(?<internal>${NUMBER}) offsets? of internal topics(?:, so consumers may read records again)?`
-const MAY_HAVE_LOST = `may have lost (?:its|their) newest records: (?:(?:the logs? on )?${BROKERS} [a-z, ]+|no reading saw (?:an unclean election|unclean elections, the last) at .*? UTC)`
+/** Only earlier releases say "newest". */
+const MAY_HAVE_LOST = `may have lost (?:(?:its|their) newest )?records: (?:(?:the logs? on )?${BROKERS} [a-z, ]+|no reading saw (?:an unclean election|unclean elections, the last) at .*? UTC)`
 const SINCE = String.raw` since (?<since>[\d-]+ [\d:]+) UTC; unknown before that`
 const PERIOD = String.raw`(?:at times )?since (?:before )?[\d :-]+, (?:not over|over by [\d :-]+) \(UTC\)`
 const TOTAL_LOSS = String.raw`${NAMES} \((?:no replica has any records left|began again at offset 0)(?:; the data of ${BROKERS} is lost)?(?:; only ${NUMBER} (?:offset is|offsets are) saved)?\)`

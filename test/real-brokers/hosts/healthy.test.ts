@@ -11,7 +11,7 @@ import { BROKER_USER, operatorsOverSsh } from './reached.js'
 const SEED = Number(process.env.FC_SEED ?? 1)
 const VERSION = process.env.KAFKA_VERSION ?? '4.4.0'
 const ROUNDS = 1
-const FALSE_CLAIM = /ALARM|DANGER|WIPED|lost its disk|not intact|may have lost their/
+const FALSE_CLAIM = /ALARM|DANGER|WIPED|lost its disk|not intact|may have lost (their|records)/
 
 /** Expects no alarm and no step that would change the cluster. Returns the open steps. */
 async function quietSteps(robot: Robot): Promise<StepJson[]> {

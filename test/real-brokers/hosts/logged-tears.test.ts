@@ -54,5 +54,5 @@ test.each([
   await start()
   const summary = await recover()
   expect(summary).toMatch(/No step is left.* Lost unknown in led-0 /)
-  expect(summary).toContain('led-0 may have lost its newest records: the log on broker 1 is torn or damaged')
+  expect(summary).toContain('led-0 may have lost records: the log on broker 1 is torn or damaged')
 })

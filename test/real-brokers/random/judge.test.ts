@@ -77,7 +77,7 @@ function verdictWith(change: Change, before?: Testimony): Verdict {
 
 const UNREPLAYED: Change = { atLast: replicas(ELECTED, ELECTED), seen: [...OLD, ...ELECTED], served: [0, 1, 2, 3, 6] }
 const HIDDEN_LOSS: Change = { ...UNREPLAYED, saved: [], ...summary(printedFigures(), 0, null) }
-const UNREAD = 'orders-0 may have lost its newest records: the log on broker 1 was not read'
+const UNREAD = 'orders-0 may have lost records: the log on broker 1 was not read'
 const DOUBTED = summary(
   printedFigures('at least 2 offsets in 1 partition', 'all 2', 'unknown in orders-0', 'logs on broker 1'),
   2,
@@ -325,7 +325,7 @@ test('a log holds a transactional record only with its commit marker', () => {
 })
 
 test('the loss of a disk in the previous outage may be repeated, but not blamed for another partition', () => {
-  const lossIn = (name: string) => `Unknown: ${name} may have lost its newest records: broker 2 lost its disk.`
+  const lossIn = (name: string) => `Unknown: ${name} may have lost records: broker 2 lost its disk.`
   const before = { ...TESTIMONY, incidentShow: lossIn('orders-0') }
   const faults = ['orders-0', 'orders-1'].map((name) => verdictWith({ shown: lossIn(name) }, before).quiet.length)
   expect(faults).toEqual([0, 1])

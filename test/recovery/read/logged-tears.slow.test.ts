@@ -8,7 +8,7 @@ const TODAY = new Date().toISOString().slice(0, 10)
 const line = (offset: number, day = TODAY) =>
   `\0\0\n[${day} 03:12:00,000] WARN [LogLoader partition=orders-0, dir=/b] Corruption found in segment 0, truncating to offset ${offset} (kafka.log.LogLoader)\n`
 
-const DOUBT = /orders-0 may have lost its newest records: the log on broker \d is torn/
+const DOUBT = /orders-0 may have lost records: the log on broker \d is torn/
 
 /** Broker 1 has stopped cleanly as the last leader, with all records. Epoch 2 began at offset 45. */
 function outage() {
