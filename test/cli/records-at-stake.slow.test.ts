@@ -19,13 +19,13 @@ function offline(logs: Readonly<Record<number, object>>, elr = [3]) {
   return { assignment, leader: -1, leaderEpoch: 6, isr: [], elr, lastKnownElr: [3], logs }
 }
 
-/** Three brokers with these partitions of topic t. */
-async function outage(partitions: readonly object[], down = [3]) {
+/** Three brokers with these partitions of topic t. Only broker 3 has the `furtherDirs`. */
+async function outage(partitions: readonly object[], down = [3], furtherDirs: readonly string[] = []) {
   const night = await played({
     clusterId: 'SIMULATED-at-stake',
     brokers: [1, 2, 3].map((id) => ({
       id,
-      logDirs: ['/a', '/b'],
+      logDirs: ['/a', '/b', ...(id === 3 ? furtherDirs : [])],
       ...(down.includes(id) && { state: 'down', stopped: 'kill' }),
     })),
     topics: [
@@ -295,11 +295,11 @@ describe('an old log in a failed directory, in whose place broker 3 serves a new
   const solo = { ...led, assignment: [3], isr: [3], logs: { 3: log(20, { epochs: [[5, 0]] }) } }
 
   /** Returns the outage, and an image of /b in which the old log ends at `oldEnd`. */
-  async function replaced(partition: typeof solo, oldEnd: number) {
+  async function replaced(partition: typeof solo, oldEnd: number, furtherDirs: readonly string[] = []) {
     const down = partition === alone ? [1, 2] : []
     const earlier = await outage([{ ...solo, logs: { 3: log(oldEnd, inB) } }], [])
     const image = await earlier.image('/b')
-    const night = await outage([partition], down)
+    const night = await outage([partition], down, furtherDirs)
     await night.simulator.apply({ failLogDir: { broker: 3, path: '/b' } })
     for (const broker of down) await night.declare('intact', [], broker)
     return { night, image }
@@ -343,6 +343,22 @@ describe('an old log in a failed directory, in whose place broker 3 serves a new
     await night.walk()
     expect((await night.json('recover', '--yes')).totals).toMatchObject({ cut, saved: cut })
   })
+
+  test.each([
+    [80, 0],
+    [300, 200],
+  ])(
+    'does not stand for the new log if as many directories are mounted as the peers have (to offset %i)',
+    async (oldEnd, cut) => {
+      const { night, image } = await replaced(alone, oldEnd, ['/c'])
+      await night.json('status')
+      await night.simulator.apply({ brokerDown: 3 })
+      await night.declare('intact', [image, await night.image('/c')])
+      await night.walk()
+      expect((await night.json('recover', '--yes')).totals).toMatchObject({ cut, saved: cut })
+      expect(night.simulator.inspect().partition('t', 0)!.logs.get(1)?.logEndOffset).toBe(150 + cut)
+    },
+  )
 
   test('counts as given up if its directory is declared emptied before the save', async () => {
     const { night, image } = await replaced(inSync, 300)

@@ -6,8 +6,9 @@ import { unusable } from '../../../hosts/files.js'
 import type { IncidentStores } from '../../../incident/incident-stores.js'
 import { hostPath } from '../../../lib/files/host-path.js'
 import { loadOrNothing } from '../../read/read-directories.js'
+import { registeredDirsOf } from './directory-coverage.js'
 import type { DiskExamination, DiskExaminationRequest } from './examine.js'
-import { hasAnyFolder, registeredDirsOf, replicaFoldersIn } from './loaded-logs.js'
+import { hasAnyFolder, replicaFoldersIn } from './loaded-logs.js'
 import { evidenceOfLogNewerThanInspection } from './outdated-inspection.js'
 
 /**

@@ -22,13 +22,12 @@ import { NONE } from '../../../lib/shared-lists.js'
 import { counted } from '../../../lib/text/wording.js'
 import { loadOrNothing } from '../../read/read-directories.js'
 import { endsThatNoLogContinues } from '../../read/tears.js'
+import { directoryCoverageOf, isEveryDirectoryRead, mayHaveReplacedDisk } from './directory-coverage.js'
 import { kindOfBrokerStop } from './kind-of-stop.js'
 import {
   hasAnyFolder,
   type LogLoadedAtStart,
   logsLoadedAtStart,
-  mayHaveEveryDirectory,
-  mayHaveReplacedDisk,
   type ReplicaFolders,
   replicaFoldersIn,
 } from './loaded-logs.js'
@@ -125,8 +124,8 @@ async function noteTearsOfLeader(
   const torn = found.filter(({ state, current }) => state.leader === broker && current.some(isTorn))
   if (torn.length === 0) return null
   const logs = torn.map(({ state: { topic, partition } }) => ({ topic, partition, broker }))
-  const ends = logsLoadedAtStart(assessment, inspection, torn).flatMap(({ state, log }) =>
-    log === null ? [] : { state, offset: log.logEndOffset },
+  const ends = logsLoadedAtStart(assessment, inspection, torn, directoryCoverageOf(assessment, inspection)).flatMap(
+    ({ state, log }) => (log === null ? [] : { state, offset: log.logEndOffset }),
   )
   const at = ports.clock.now()
   // A tear is an incident even if every partition has had a leader at each reading.
@@ -176,14 +175,14 @@ function refuseForeign(assessment: Assessment, inspection: Inspection, source: s
  * A follower that starts truncates whatever its leader lacks. For example, the disk has offsets 0 to 14 and the elected leader
  * only 0 to 12, so the log `matters`: 13 and 14 must be saved first. A log also matters if its leader's log is unknown.
  * @param mounts where the directories were read. Empty for an imported inspection.
- * @param isComplete the directories were taken from the broker's own settings
+ * @param isConfigured the directories were taken from the broker's own settings
  */
 export async function compareDiskWithLeaders(
   assessment: Assessment,
   inspection: Inspection,
   mounts: readonly string[],
   ports: Omit<InspectionImportPorts, 'memory' | 'progress'>,
-  isComplete = false,
+  isConfigured = false,
 ): Promise<DiskReadResult> {
   const { broker, directories } = inspection
   const { snapshot, planning, isLive } = assessment.reading
@@ -192,7 +191,8 @@ export async function compareDiskWithLeaders(
   const all = replicaFoldersIn(inspection, snapshot.partitions).filter(
     (replica) => hasAnyFolder(replica) || replica.state.replicas.includes(broker),
   )
-  const { own, replaced } = splitOffReplacedLogs(assessment, inspection, all)
+  const coverage = directoryCoverageOf(assessment, inspection, isConfigured)
+  const { own, replaced } = splitOffReplacedLogs(assessment, inspection, all, coverage)
   // On a stopped broker's host, all remaining directories are read. So if one of its disks is declared emptied, a log
   // that is not found is assumed to have been on that disk.
   const isRestEmptied =
@@ -200,8 +200,8 @@ export async function compareDiskWithLeaders(
     mounts.some((path) => parseHostPath(path) !== null) &&
     disks.pending.some((fact) => fact.disks === 'emptied')
   const replicas = isRestEmptied ? own.filter(hasAnyFolder) : own
-  const loaded = logsLoadedAtStart(assessment, inspection, replicas, isComplete)
-  const old = logsLoadedAtStart(assessment, inspection, replaced)
+  const loaded = logsLoadedAtStart(assessment, inspection, replicas, coverage)
+  const old = logsLoadedAtStart(assessment, inspection, replaced, coverage)
   const led = [...loaded, ...old]
     .filter(({ log }) => log !== null)
     .map(({ state }) => state)
@@ -242,7 +242,7 @@ export async function compareDiskWithLeaders(
   const logs = loaded.flatMap(compared)
   const replacedLogs = old.flatMap(compared)
   // A read of all directories reports the duplicate folders as a fault, and one follows the stop if the host is reached.
-  if (replaced.length > 0 && !mounts.some(parseHostPath) && !mayHaveEveryDirectory(assessment, inspection))
+  if (replaced.length > 0 && !mounts.some(parseHostPath) && !isEveryDirectoryRead(coverage))
     notes.push(replacedLogsText(broker, replaced))
   const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)
   const absent = loaded.filter(({ isFolderMissing, log }) => isFolderMissing && log === null).map(({ state }) => state)

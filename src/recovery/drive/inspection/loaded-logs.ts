@@ -13,6 +13,7 @@ import { hasRole, type PartitionState, partitionName, sameTopic } from '../../..
 import { emptyLog } from '../../../kafka/replication/return-effect.js'
 import { isUnderFirstLeader } from '../../../kafka/replication/truncation.js'
 import { count } from '../../../lib/text/wording.js'
+import type { DirectoryCoverage } from './directory-coverage.js'
 
 /** A partition's folder from an inspection, with the log directory that holds it. */
 type Folder = InspectedLog & { readonly directory: InspectedDirectory; readonly path: string }
@@ -84,16 +85,15 @@ export function hasAnyFolder({ current, rejected, aside }: ReplicaFolders): bool
  * Kafka truncates a log at its first bad batch, ignores a stray or a folder with the wrong topic id, and creates an empty log
  * where it finds nothing to load. For example, if the only folder of orders-0 is a stray with offsets 0 to 99, then `log` is
  * empty, `isRecreated` is set, and `salvageable` has the 100 offsets.
- * @param isComplete the directories were taken from the broker's own settings
  */
 export function logsLoadedAtStart(
   assessment: Assessment,
   inspection: Inspection,
   replicas: readonly ReplicaFolders[],
-  isComplete = false,
+  coverage: DirectoryCoverage,
 ): LogLoadedAtStart[] {
   const { broker } = inspection
-  const isSurelyAbsent = surelyAbsentTest(assessment, inspection, isComplete)
+  const isSurelyAbsent = surelyAbsentTest(inspection, coverage)
   const isNewlyAssigned = newlyAssignedTest(assessment, inspection)
   return replicas.flatMap((replica): LogLoadedAtStart | [] => {
     const { state, current, rejected } = replica
@@ -213,66 +213,18 @@ function newlyAssignedTest({ incident }: Assessment, inspection: Inspection): (r
  * out. For example, only /data/a of two directories is read, and orders-0 is in /data/b. Treating that replica as empty
  * would let its records be truncated unsaved.
  *
- * If the controllers do not list the directories, their number is only a guess, since a broker can have more than its
- * peers. The test then needs a trace of this replica, which is a renamed folder or a checkpoint entry, or the broker's
- * own settings. For an offline partition, the settings count only beside a blank directory, because the last copy may be
- * on a volume that was taken out of log.dirs.
+ * If the controllers do not list the directories, the test needs a trace of this replica, which is a renamed folder or a
+ * checkpoint entry, or the broker's own settings. For an offline partition, the settings count only beside a blank
+ * directory, because the last copy may be on a volume that was taken out of log.dirs.
  */
-function surelyAbsentTest(
-  assessment: Assessment,
-  inspection: Inspection,
-  isComplete: boolean,
-): (replica: ReplicaFolders) => boolean {
+function surelyAbsentTest(inspection: Inspection, coverage: DirectoryCoverage): (replica: ReplicaFolders) => boolean {
   const directories = inspectedLogDirsOf(inspection)
-  const mayBeAllRead = mayHaveEveryDirectory(assessment, inspection)
-  const isRegistered = registeredDirsOf(assessment, inspection.broker).length > 0
   const missing = new Set(directories.flatMap(({ missingLogs = [] }) => missingLogs))
   const isAnyBlank = directories.some(({ logs }) => logs.length === 0)
   return ({ state, aside }) => {
     // If the current log is gone, Kafka may promote a -future folder in its place, so the replica may not start empty.
-    if (!mayBeAllRead || aside.some(({ role }) => role === 'future')) return false
-    if (isRegistered || aside.length > 0 || missing.has(partitionName(state))) return true
-    return isComplete && (state.leader !== null || isAnyBlank)
+    if (coverage === 'partial' || aside.some(({ role }) => role === 'future')) return false
+    if (coverage === 'registered' || aside.length > 0 || missing.has(partitionName(state))) return true
+    return coverage === 'configured' && (state.leader !== null || isAnyBlank)
   }
-}
-
-/**
- * Whether the inspection may have all log directories of its broker. Only the controllers know how many a stopped broker
- * has. Without that number, it needs as many as any broker was seen with, which is no proof.
- */
-export function mayHaveEveryDirectory(assessment: Assessment, inspection: Inspection): boolean {
-  const { partitions, failedDirs } = assessment.incident.progress
-  const seen = [
-    ...(assessment.reading.snapshot.logDirs ?? []),
-    ...failedDirs,
-    ...partitions.flatMap(({ logs }) =>
-      logs.flatMap(({ log, source }) =>
-        source === 'broker' && log.logDir !== null ? { broker: log.broker, path: log.logDir } : [],
-      ),
-    ),
-  ]
-  const counts = [...Map.groupBy(seen, (dir) => dir.broker).values()].map(
-    (dirs) => new Set(dirs.map(({ path }) => path)).size,
-  )
-  // A broker exits once all of its directories have failed, so one that has reported failures has a further one.
-  const atLeast = failedDirs.filter(({ broker }) => broker === inspection.broker).length + 1
-  // A directory and an image of it have the same id, and count once.
-  const read = new Set(inspectedLogDirsOf(inspection).map(({ directoryId, path }) => directoryId ?? path)).size
-  return read >= (registeredDirsOf(assessment, inspection.broker).length || Math.max(atLeast, ...counts))
-}
-
-/**
- * Whether a directory without logs may be a replaced disk. One that the broker has registered with the controllers is
- * merely unused.
- */
-export function mayHaveReplacedDisk(assessment: Assessment, inspection: Inspection): boolean {
-  const registered = registeredDirsOf(assessment, inspection.broker)
-  return inspectedLogDirsOf(inspection).some(
-    ({ logs, directoryId }) => logs.length === 0 && !registered.includes(directoryId ?? ''),
-  )
-}
-
-/** The ids of the log directories with which the broker last registered. Empty if the controllers do not show them. */
-export function registeredDirsOf({ reading }: Assessment, broker: number): readonly string[] {
-  return reading.snapshot.controllers?.history?.brokers.get(broker)?.directories ?? []
 }

@@ -6,7 +6,8 @@ import { servesLog } from '../../../incident/updates/replaced-logs.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { pathOnHost } from '../../../lib/files/host-path.js'
-import { mayHaveEveryDirectory, type ReplicaFolders } from './loaded-logs.js'
+import { type DirectoryCoverage, isEveryDirectoryRead } from './directory-coverage.js'
+import type { ReplicaFolders } from './loaded-logs.js'
 
 /**
  * Separates the replaced logs from the folders that stand for a broker's unavailable replicas.
@@ -19,9 +20,10 @@ export function splitOffReplacedLogs(
   assessment: Assessment,
   inspection: Inspection,
   replicas: readonly ReplicaFolders[],
+  coverage: DirectoryCoverage,
 ): { readonly own: readonly ReplicaFolders[]; readonly replaced: readonly ReplicaFolders[] } {
   const { broker } = inspection
-  const isNewLogUnread = unreadNewLogTest(assessment, inspection)
+  const isNewLogUnread = unreadNewLogTest(assessment, inspection, coverage)
   const own: ReplicaFolders[] = []
   const replaced: ReplicaFolders[] = []
   for (const replica of replicas) {
@@ -40,11 +42,15 @@ export function splitOffReplacedLogs(
  * replica that was online after a directory had failed, and a folder in that directory. An unnamed mount may be of any
  * directory, so its folder counts only if the broker was seen with a later leader epoch.
  */
-function unreadNewLogTest(assessment: Assessment, inspection: Inspection): (replica: ReplicaFolders) => boolean {
+function unreadNewLogTest(
+  assessment: Assessment,
+  inspection: Inspection,
+  coverage: DirectoryCoverage,
+): (replica: ReplicaFolders) => boolean {
   const { broker } = inspection
   const { failedDirs, partitions } = assessment.incident.progress
   const failed = failedDirs.filter((dir) => dir.broker === broker)
-  if (failed.length === 0 || mayHaveEveryDirectory(assessment, inspection)) return () => false
+  if (failed.length === 0 || isEveryDirectoryRead(coverage)) return () => false
   const isFailed = (path: string | null): boolean => failed.some((dir) => dir.path === path)
   const { pending } = brokerDisksLookup(assessment.incident)(broker)
   const mounts = pending.flatMap((fact) => (isFailed(fact.logDir) ? fact.mounts : []))
