@@ -58,7 +58,7 @@ async function answersApiVersions(port: number): Promise<void> {
 export class KafkaProcess {
   #running: Running | null = null
 
-  constructor(private readonly options: KafkaProcessOptions) {}
+  constructor(readonly options: KafkaProcessOptions) {}
 
   get isRunning(): boolean {
     return this.#running !== null && this.#running.hasExited === null

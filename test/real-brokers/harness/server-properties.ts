@@ -103,6 +103,7 @@ export function zookeeperProperties(port: number, dataDir: string): string {
     tickTime: '500',
     maxClientCnxns: '0',
     'admin.enableServer': 'false',
+    '4lw.commands.whitelist': 'srvr,dump',
   })
 }
 

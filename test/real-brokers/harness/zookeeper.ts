@@ -8,6 +8,7 @@ import { kafkaJars } from './jars.js'
 import { KafkaProcess } from './kafka-process.js'
 import { temporaryFolder } from './leftovers.js'
 import { zookeeperBrokerProperties, zookeeperProperties } from './server-properties.js'
+import { until } from './until.js'
 
 /**
  * A cluster in ZooKeeper mode (Kafka 3): a ZooKeeper server from the jars that Kafka brings along, and brokers. Anyone who died is
@@ -57,10 +58,22 @@ export async function startZookeeperCluster(options: Omit<ClusterOptions, 'elr'>
   }
 }
 
-/** The one four-letter word that is allowed by default. */
+/** Waits until ZooKeeper has dropped the registrations of all brokers, which outlive a kill by a session timeout. */
+export function untilSessionsExpired({ controller }: TestCluster): Promise<void> {
+  return until('the sessions of the brokers to expire', async () => {
+    await expectAnswer(controller.options.port, 'dump', 'Sessions with Ephemerals (0)')
+    return { done: undefined }
+  })
+}
+
 function serves(port: number): Promise<void> {
+  return expectAnswer(port, 'srvr', 'Mode: standalone')
+}
+
+/** Sends one of ZooKeeper's four-letter words, and rejects unless the answer has the `expected` text. */
+function expectAnswer(port: number, word: string, expected: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host: '127.0.0.1', port }, () => socket.write('srvr'))
+    const socket = connect({ host: '127.0.0.1', port }, () => socket.write(word))
     // While it starts it may take a connection and say nothing: then it is asked again.
     socket.setTimeout(5_000, () => socket.destroy(new Error('ZooKeeper said nothing within 5 s')))
     let said = ''
@@ -69,7 +82,7 @@ function serves(port: number): Promise<void> {
     })
     socket.on('error', reject)
     socket.on('close', () => {
-      if (said.includes('Mode: standalone')) resolve()
+      if (said.includes(expected)) resolve()
       else reject(new Error(`ZooKeeper said: ${said}`))
     })
   })

@@ -6,7 +6,7 @@ import { startLoad } from '../harness/live-load.js'
 import { beginMigration } from '../harness/migration.js'
 import { tear } from '../harness/torn-segment.js'
 import { until } from '../harness/until.js'
-import { startZookeeperCluster } from '../harness/zookeeper.js'
+import { startZookeeperCluster, untilSessionsExpired } from '../harness/zookeeper.js'
 import { damageCheckpoints, underRestartLoops } from './restart-loops.js'
 
 async function operated(version: string, brokers: number, logDirsPerBroker = 2) {
@@ -34,6 +34,8 @@ test.each([
   // The broker that a plain start would take first has the shortest log.
   if (brokers > 1) tear(kafka.broker(1), { topic: 'orders', partition: 0, share: 0.5 })
   damageCheckpoints(kafka.broker(brokers))
+  // A host takes longer to boot than a session lasts. An earlier start exits with NodeExists (docs/blackout.md).
+  await untilSessionsExpired(kafka)
 
   const forecast = (await robot.run('recover', '--dry-run', '--all')).stdout
   if (brokers > 1) expect(forecast).not.toMatch(/Start broker 1|Truncated +nothing/)
