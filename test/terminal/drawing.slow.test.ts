@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { calmNight } from './harness/calm-night.js'
 import { BARS, press } from './harness/operate.js'
+import { startProgram } from './harness/screen-program.js'
 import { simulatedConsoles } from './harness/simulated-console.js'
 
 async function open(options: Parameters<Awaited<ReturnType<typeof simulatedConsoles>>['open']>[0] = {}) {
@@ -51,4 +52,14 @@ it('a screen reader gets sentences in the place of bars and borders, on the norm
   await screen.waitFor('Broker 2 (best) of __consumer_offsets-0')
   await press(screen, 'j', 'Broker 2 (best) of orders-0')
   expect(screen.raw).not.toMatch(new RegExp(`[─│▇]|${BARS}|\\[\\?1049h`))
+})
+
+it('the test terminal has its new number of rows also if it is resized in the middle of a frame', async () => {
+  const screen = startProgram(process.execPath, ['-e', 'console.log("shown\\x1b[?2026h"); process.stdin.resume()'])
+  onTestFinished(() => screen.dispose())
+  await screen.waitFor(() => screen.isDrawing)
+  for (const rows of [40, 10]) {
+    screen.resize(80, rows)
+    expect(screen.lines()).toEqual(['shown', ...Array(rows - 1).fill('')])
+  }
 })

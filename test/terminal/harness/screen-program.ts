@@ -183,6 +183,7 @@ export function startProgram(file: string, args: readonly string[], options: Pro
     paste: (text) => send(`\x1b[200~${text}\x1b[201~`),
     resize(nextColumns, nextRows) {
       screen.resize(nextColumns, nextRows)
+      if (shownFrame !== null) shownFrame = Array.from({ length: nextRows }, (_, row) => shownFrame?.[row] ?? '')
       process_.resize(nextColumns, nextRows)
     },
     signal: (signal) => process.kill(process_.pid, signal),
