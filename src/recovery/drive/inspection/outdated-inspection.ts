@@ -5,6 +5,7 @@ import type { SeenLog } from '../../../incident/state/progress.js'
 import { type ReplicaLog, reportedLogsOf } from '../../../kafka/cluster/replica-log.js'
 import { isCountedOn, lastLeader, partitionName } from '../../../kafka/cluster/snapshot.js'
 import { utcText } from '../../../lib/text/wording.js'
+import { registeredDirsOf } from './directory-coverage.js'
 import { kindOfBrokerStop } from './kind-of-stop.js'
 import type { ReplicaFolders } from './loaded-logs.js'
 
@@ -47,8 +48,8 @@ function evidenceOfRunning(
   return `the cluster counts on the broker's replica of ${partitionName(served.state)}`
 }
 
-function evidenceOfOtherDirectory({ reading }: Assessment, { broker, directories }: Inspection): string | null {
-  const registered = reading.snapshot.controllers?.history?.brokers.get(broker)?.directories ?? []
+function evidenceOfOtherDirectory(assessment: Assessment, { broker, directories }: Inspection): string | null {
+  const registered = registeredDirsOf(assessment, broker)
   // A directory without logs is a new volume, which the broker has yet to register.
   const other = directories.find(
     ({ directoryId, logs }) => directoryId !== null && !registered.includes(directoryId) && logs.length > 0,

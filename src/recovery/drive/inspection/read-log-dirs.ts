@@ -16,6 +16,7 @@ import { isCompacted, isNoBrokerUp, partitionName } from '../../../kafka/cluster
 import type { OnCount } from '../../../lib/counting.js'
 import { withPartitionCount } from '../ports/meter.js'
 import type { StepPortsWithOptionalCluster } from '../ports/performing.js'
+import { registeredDirsOf } from './directory-coverage.js'
 
 /** The open log directories of a node that does not run. */
 interface OpenLogDirs extends Pick<InspectOptions, 'broker' | 'unchanged' | 'mayLead'> {
@@ -71,10 +72,11 @@ export async function readLogDirs(
 
 /** Collects what the cluster knows of a broker, to check whether it can start. `layout` is null without access to its host. */
 function startCheckContextFromAssessment(
-  { reading, incident }: Assessment,
+  assessment: Assessment,
   broker: number,
   layout: Layout | null,
 ): StartCheckContext {
+  const { reading, incident } = assessment
   const { snapshot, isLive } = reading
   const { partitions: watched } = incident.progress
   const leaderEpoch = snapshot.nodes === undefined ? snapshot.quorum?.leaderEpoch : undefined
@@ -87,7 +89,7 @@ function startCheckContextFromAssessment(
     hasAllPartitions: isLive,
     topicConfigs: snapshot.topicConfigs,
     brokers: isLive ? snapshot.brokers.map(({ id }) => id) : null,
-    directoryIds: snapshot.controllers?.history?.brokers.get(broker)?.directories ?? [],
+    directoryIds: registeredDirsOf(assessment, broker),
     quorumEpochs:
       snapshot.controllers?.history?.epochs ?? new Map(leaderEpoch === undefined ? [] : [[leaderEpoch, null]]),
     hasRivalMetadata: snapshot.nodes?.some(({ id, standing }) => id === broker && standing === 'rival') === true,
