@@ -174,7 +174,7 @@ const progressFields = {
       findings: z.array(
         z.object({
           ...topicPartition,
-          kind: z.enum(['open', 'stuck', 'merged', 'maybeMerged', 'ending', 'unread', 'unsupported']),
+          kind: z.enum(['open', 'stuck', 'merged', 'maybeMerged', 'ending', 'unread', 'unsearched', 'unsupported']),
           transactionalId: z.string().exactOptional(),
           offset: z.int().nullable(),
         }),
@@ -204,6 +204,7 @@ const progressFields = {
   looks: z.array(look).exactOptional(),
   options: options.exactOptional(),
   groupsNotRead: z.array(z.string()).exactOptional(),
+  undatedGroups: z.array(z.string()).exactOptional(),
   asked: z.object({ step, at: date }).nullable(),
   timeline: z.array(entry),
 } satisfies Fields<Omit<EarlierIncident, 'nodes'> & NodeLists>

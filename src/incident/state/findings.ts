@@ -68,10 +68,11 @@ export interface TransactionFinding extends TopicPartition {
    * - merged: it has become a part of its producer's next transaction.
    * - maybeMerged: its records continue after the outage, and the old transaction protocol does not show whether it had ended.
    * - ending: it is still open, and its coordinator may end it. That is normal, and is only checked again.
-   * - unread: the partition could not be checked.
+   * - unread: it may be `open` or `stuck`, because the leader or the coordinators have not shown otherwise.
+   * - unsearched: it may be `merged`, because the batches around the outage could not be read.
    * - unsupported: a broker is older than Kafka 2.8, and cannot be asked.
    */
-  readonly kind: 'open' | 'stuck' | 'merged' | 'maybeMerged' | 'ending' | 'unread' | 'unsupported'
+  readonly kind: 'open' | 'stuck' | 'merged' | 'maybeMerged' | 'ending' | 'unread' | 'unsearched' | 'unsupported'
   /** Present if the transaction is stuck. */
   readonly transactionalId?: string
   /** The transaction's first offset that was read. Null if unknown. */

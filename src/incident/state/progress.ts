@@ -88,6 +88,8 @@ export interface Progress extends NodeRecords {
   readonly options?: RecoveryOptions
   /** Why the last reading of the consumer groups missed some. Absent if the groups were never read. */
   readonly groupsNotRead?: readonly string[]
+  /** The groups whose commit times could not be read after a power loss. See consumers/reused-offsets.ts. */
+  readonly undatedGroups?: readonly string[]
   /** The step that the operator was last asked to do on a broker's host. */
   readonly asked: { readonly step: StepSummary; readonly at: Date } | null
   /** Oldest first. */
