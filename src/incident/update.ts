@@ -175,6 +175,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return { remembered, progress: withLastKept(progress, event.partitions) }
     case 'groupsRead':
       return { remembered, progress: observeGroups(progress, event.reading) }
+    case 'groupsDated':
+      return withProgress({ undatedGroups: event.undated })
     case 'groupMoves':
       return { remembered, progress: withGroupMoves(progress, event.moves, event.isDone) }
     case 'settingsChanged': {

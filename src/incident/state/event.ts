@@ -200,6 +200,8 @@ export type IncidentEvent = { readonly at: Date } & (
     }
   | { readonly type: 'lastKeptRead'; readonly partitions: readonly LastKept[] }
   | { readonly type: 'groupsRead'; readonly reading: GroupsReading }
+  /** The commit times of the groups that a power loss has hit were read, apart from these. */
+  | { readonly type: 'groupsDated'; readonly undated: readonly string[] }
   /** Recorded before the offsets are committed, and again with `isDone`. */
   | { readonly type: 'groupMoves'; readonly moves: readonly GroupMove[]; readonly isDone: boolean }
   /** Recorded before the setting is changed. */
