@@ -124,6 +124,10 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return { remembered, progress: withHostRead(progress, event) }
     case 'hostChanged':
       return withProgress({ looks: (progress.looks ?? []).filter(({ broker }) => broker !== event.broker) })
+    case 'nodeKilled':
+      return withProgress({ timeline: [...progress.timeline, { at: event.at, text: event.text, step: null }] })
+    case 'logsSynced':
+      return withProgress({ ownStops: [...(progress.ownStops ?? []), event.stop] })
     case 'votersLeaving': {
       const leaving = new Map(event.voters.map(({ id, listeners }) => [id, { formerVoter: { listeners } }]))
       return withProgress({ nodes: changedNodes(progress, [...leaving.keys()], ({ id }) => leaving.get(id) ?? {}) })

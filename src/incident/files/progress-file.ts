@@ -6,6 +6,7 @@ import { isoTime } from '../../lib/iso-time.js'
 import { parseJson } from '../../lib/json.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { isJsonObject } from '../../lib/strict-json.js'
+import { partitionAtEpochSchema } from '../detectors/seen-partition.js'
 import type { Hold, Voter } from '../state/node-records.js'
 import {
   type CopyTarget,
@@ -13,6 +14,7 @@ import {
   type FailedDir,
   type HandledDisk,
   type HostRead,
+  type OwnStop,
   type Progress,
   type RecoveryOptions,
   STEP_RESULTS,
@@ -123,6 +125,8 @@ const look = z.object({
   at: date,
 } satisfies Fields<HostRead>)
 
+const ownStop = z.object({ broker: z.int(), led: z.array(partitionAtEpochSchema), lost: ids } satisfies Fields<OwnStop>)
+
 const options = z.object({
   salvageFolder: z.string().exactOptional(),
   topicsNotReplayed: z.array(z.string()).exactOptional(),
@@ -202,6 +206,7 @@ const progressFields = {
     .exactOptional(),
   holds: z.array(hold).exactOptional(),
   looks: z.array(look).exactOptional(),
+  ownStops: z.array(ownStop).exactOptional(),
   options: options.exactOptional(),
   groupsNotRead: z.array(z.string()).exactOptional(),
   undatedGroups: z.array(z.string()).exactOptional(),

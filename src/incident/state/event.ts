@@ -16,6 +16,7 @@ import type {
   HandledDisk,
   HostRead,
   Incident,
+  OwnStop,
   Progress,
   RecoveryOptions,
   SalvageMaker,
@@ -168,6 +169,9 @@ export type IncidentEvent = { readonly at: Date } & (
   | ({ readonly type: 'hostRead' } & HostRead)
   /** The broker's disks were changed, so the earlier inspections of its host are outdated. */
   | { readonly type: 'hostChanged'; readonly broker: number }
+  /** This program has sent SIGKILL to the node's process. `text` is for the timeline. */
+  | { readonly type: 'nodeKilled'; readonly text: string }
+  | { readonly type: 'logsSynced'; readonly stop: OwnStop }
   | { readonly type: 'diskGivenUp'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
   /** Recorded before these nodes are taken out of the voter set, so that later steps add them again. */
   | { readonly type: 'votersLeaving'; readonly voters: readonly Pick<VoterEntry, 'id' | 'listeners'>[] }

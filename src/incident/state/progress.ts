@@ -8,6 +8,7 @@ import {
 import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
 import type { RememberedFacts } from '../detectors/remembered.js'
+import type { PartitionAtEpoch } from '../detectors/seen-partition.js'
 import type { DeletionEvidence, ReplicaCheck, ReplicaRepair, ServedAgain, TransactionFinding } from './findings.js'
 import { type NodeRecords, nodeRecordOf, nodesWith } from './node-records.js'
 import type { SeenCluster } from './seen-placements.js'
@@ -85,6 +86,8 @@ export interface Progress extends NodeRecords {
   readonly transactions?: { readonly checkedAt: Date; readonly findings: readonly TransactionFinding[] }
   /** The last inspection of each broker's host, and of each failed directory. */
   readonly looks?: readonly HostRead[]
+  /** The stops by this program that have left a broker's logs whole, oldest first. */
+  readonly ownStops?: readonly OwnStop[]
   readonly options?: RecoveryOptions
   /** Why the last reading of the consumer groups missed some. Absent if the groups were never read. */
   readonly groupsNotRead?: readonly string[]
@@ -163,6 +166,15 @@ export interface HostRead {
   /** With `logs`, the log directories that hold no log. Absent if there is none. */
   readonly blankDirs?: readonly string[]
   readonly at: Date
+}
+
+/** This program has stopped or killed a serving broker, and has then synced its log directories to disk. */
+export interface OwnStop {
+  readonly broker: number
+  /** The partitions that the broker was the last to lead, each with the epoch of that leadership. */
+  readonly led: readonly PartitionAtEpoch[]
+  /** The brokers whose disks were declared lost before the stop. */
+  readonly lost: readonly number[]
 }
 
 /** A log directory that was seen offline. A stopped broker reports neither the failure nor the contents. */
