@@ -199,7 +199,7 @@ function goneFacts(totals: IncidentTotals): Fact[] {
 function notSavedFacts(totals: IncidentTotals): Fact[] {
   const { partitions } = totals
   const holders = [...new Set(partitions.flatMap(({ stillHeld }) => stillHeld?.brokers ?? []))].sort((a, b) => a - b)
-  const where = `, last seen in offline replicas on ${brokerList(holders)}`
+  const where = `, last seen on ${brokerList(holders)}`
   return [
     ...goneFacts(totals),
     ...offsetsFact(partitions, ({ stillHeld }) => stillHeld?.offsets ?? 0, ['Not saved yet', where, 'warning']),

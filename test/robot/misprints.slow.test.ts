@@ -67,7 +67,7 @@ test.each<[kind: string, incident: keyof typeof INCIDENTS, ...Misprint[]]>([
   [
     'summary: lost records are said to be on a disk',
     'notSaved',
-    inBoth(/NOT SAVED(.*), which.* up/, 'Not saved yet$1, last seen in offline replicas on broker 1'),
+    inBoth(/NOT SAVED(.*), which.* up/, 'Not saved yet$1, last seen on broker 1'),
   ],
   ['summary: recover and incident show differ', 'replayed', inRecover(/5 offsets(.*?)all 5/s, '4 offsets$1all 4')],
   ['summary: recover and incident show differ', 'givenUp', inRecover(/.*/s, '')],

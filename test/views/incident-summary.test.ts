@@ -47,7 +47,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
     'Not read   logs on broker 3',
     'To resend  payments-0: records written at an unknown time (UTC)',
     'Replayed: 8 records.',
-    'Not saved yet: 8 offsets of orders-0 payments-0, last seen in offline replicas on broker 2.',
+    'Not saved yet: 8 offsets of orders-0 payments-0, last seen on broker 2.',
     'Not replayed: 4 saved offsets of orders-0 payments-0 (no replay has sent them).',
     'Unknown: payments-0 may have lost records: the log on broker 3 was not read; any other logs on broker 3 were not compared with the leaders.',
     'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',

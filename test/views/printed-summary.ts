@@ -125,7 +125,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   'LOST ENTIRELY': [['lostEntirely', TOTAL_LOSS]],
   'NOT SAVED': [['notSaved', `${OFFSETS_OF}, which no one has given up`]],
   'SALVAGE MISSING': [['notSaved', `${OFFSETS_OF}, saved in .*, and run recover again`]],
-  'Not saved yet': [['notSavedYet', `${OFFSETS_OF}, last seen in offline replicas on ${BROKERS}`]],
+  'Not saved yet': [['notSavedYet', `${OFFSETS_OF}, last seen on ${BROKERS}`]],
   Expired: [['notReplayed', `${OFFSETS_OF}, saved and not replayed, because retention.ms has passed`]],
   'Left out': [['notReplayed', `${OFFSETS_OF}, saved and not replayed, because they seem to have been deleted`]],
   'Left behind': [['notReplayed', `${OFFSETS_OF} lay below the new leader's log start`]],
