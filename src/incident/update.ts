@@ -29,8 +29,10 @@ import { withLastKept } from './outcome/record-windows.js'
 import { withRepairs, withRepairsEnded } from './outcome/replica-checks.js'
 import { withTransactionFindings } from './outcome/transaction-checks.js'
 import { withUnseenElections } from './outcome/unseen-elections.js'
+import { withoutExpiredEvidence } from './runs/expired-evidence.js'
 import { changed } from './state/change-watched.js'
 import type { FactEvent, IncidentEvent } from './state/event.js'
+import { lastSeenIn } from './state/last-seen.js'
 import { changedNodes } from './state/node-records.js'
 import { observeDirectories } from './state/observe-directories.js'
 import type { Incident, Progress, StepSummary, TimelineEntry } from './state/progress.js'
@@ -68,6 +70,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
     case 'directoriesRead':
       if (incident.directories === undefined) return incident
       return { ...incident, directories: observeDirectories(incident.directories, event.snapshot, event) }
+    case 'evidenceExpired':
+      return withoutExpiredEvidence(incident, event)
     case 'imported':
       return imported(incident, event.incident)
     case 'advised':
@@ -256,6 +260,7 @@ export function* observing(
     remembered,
     progress: {
       ...known,
+      ...(reading.isLive && { lastSeen: lastSeenIn(reading.snapshot, incident.progress.lastSeen) }),
       ...(isRoutine && { isRoutine }),
       ...(earlier.length > 0 && { earlier }),
       ...(isAllDown && nodes.length > 1 && { isBlackout: true }),

@@ -29,6 +29,8 @@ export const RISKS: Readonly<Record<StepRiskCode, string>> = {
   recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
   fewerReplicas: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',
   stopForCopy: 'The broker serves nothing until the logs are copied and it has started again.',
+  unprovenStop:
+    'The broker serves clients, and no log or answer proves that its log was emptied. If it is intact, its stop is a needless outage.',
   endQuorum:
     'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
   supervised: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',

@@ -33,7 +33,7 @@ export function recordsAtStakeOn(world: World, partition: Partition, replica: Re
   if (state.leader !== null) {
     // Giving a log up ends the wait for its disk, but does not show what it holds.
     const mayHoldMore = isOwed || (!replica.isExact && isLogGivenUp(world, partition, broker))
-    const unread = held === null && isNotCompared(world, broker, state) ? 'notCompared' : null
+    const unread = (held === null || replica.isOutdated) && isNotCompared(world, broker, state) ? 'notCompared' : null
     return stakeOf(
       world,
       partition,

@@ -8,7 +8,7 @@ import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
 import { addTo } from '../../lib/groups.js'
 import { safetyOfWholeLog, type UnavailableLog, unavailableLogsOf, unreadLogsOf } from './at-stake.js'
-import { type Blocker, brokersToStop, startBlockersOf } from './check-start.js'
+import { type Blocker, brokersToStop, isDangerProven, startBlockersOf } from './check-start.js'
 import { isCheaper } from './cost.js'
 import { askForDiskOrGiveUp } from './disk-rules.js'
 import { leaderAfterStart, risksOfPartition, unsavedOffsetsLostIfElected } from './findings.js'
@@ -65,13 +65,14 @@ function stopStep(world: World, broker: number, cause: StopCause, affected: read
   return {
     action: { kind: 'stop', broker, cause, endangered, outage, ...(hasFailedAgain && { hasFailedAgain }) },
     partitions: affected.map(({ state }) => state),
-    accept: codesOfStop(cause),
+    accept: codesOfStop(world, broker, cause, affected),
   }
 }
 
-function codesOfStop(cause: StopCause): StepRiskCode[] {
+function codesOfStop(world: World, broker: number, cause: StopCause, affected: readonly Partition[]): StepRiskCode[] {
   if (cause === 'repair') return ['repairDisk']
-  return cause === 'copy' ? ['stopForCopy'] : []
+  if (cause === 'copy') return ['stopForCopy']
+  return cause === 'unflushed' || affected.some((one) => isDangerProven(world, one, broker)) ? [] : ['unprovenStop']
 }
 
 /**

@@ -97,6 +97,24 @@ export function brokersToStop(world: World): ReadonlyMap<number, readonly Partit
 }
 
 /**
+ * Whether present evidence shows that a broker of `brokersToStop` endangers the partition: another replica's log is known
+ * to hold more, or the operator or the controllers say that a new disk has taken part. Otherwise the stop rests on the
+ * looks of a log or on an earlier sighting, and needs consent.
+ *
+ * Example: broker 1 was seen empty, and now leads while broker 3 is down. A colleague may have started broker 3 in
+ * between, and accepted the loss. The cluster then looks the same, and broker 3 is only restarting.
+ */
+export function isDangerProven({ declared, origins }: World, partition: Partition, broker: number): boolean {
+  const { state, replicas } = partition
+  const holders = risksOfPartition(partition).dangers.find((danger) => danger.broker === broker)?.holders ?? []
+  return (
+    holders.some((holder) => replicaOnBroker(replicas, holder.broker)?.log != null) ||
+    declared.emptied.has(broker) ||
+    state.replicas.some((id) => declared.ranEmptied.has(id) || origins.wasReplaced(id, state))
+  )
+}
+
+/**
  * Whether to stop a broker that endangers `partitions`, although a stop takes more partitions offline. It is stopped if
  * one of them already has a leader, whose log is then suspect, or if the stop makes the recovery cheaper. That
  * comparison counts harms down to 'tailMoved' if one of the broker's logs is suspect or empty, and otherwise only down

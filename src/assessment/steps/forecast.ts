@@ -340,6 +340,7 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
           hasFollowed: false,
           isOwed: false,
           mayHaveGrown: false,
+          isOutdated: false,
           stop: null,
           isFlushed: false,
           isPartlyChecked: false,
@@ -391,6 +392,7 @@ function afterStart(world: World, broker: number): World {
       source: replica.log === null ? null : 'broker',
       isOwed: false,
       mayHaveGrown: false,
+      isOutdated: false,
       awaitsRepair: false,
     }))
     const next = stateAfterReturn(state, returning)

@@ -61,6 +61,11 @@ export interface Replica extends ReplicaOrigin {
    * epoch 4, and then stopped. The epoch is 5 now and broker 1 has a role, so it may have taken writes after 99.
    */
   readonly mayHaveGrown: boolean
+  /**
+   * Whether the replica was last seen two or more leader epochs ago, so that it may have run, and followed or led since.
+   * `held` then shows only some of what it may lose.
+   */
+  readonly isOutdated: boolean
   /** Whether the controller will count the broker's last stop as clean. Null if that is unknown, or the replica is online. */
   readonly stop: StopKind | null
   /** Whether its broker is known to have flushed every record when it stopped. */

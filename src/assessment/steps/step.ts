@@ -41,6 +41,7 @@ export const STEP_RISK_CODES = [
   'killHung',
   'unprovenDeletion',
   'mayHaveCommitted',
+  'unprovenStop',
 ] as const
 export type StepRiskCode = (typeof STEP_RISK_CODES)[number]
 

@@ -23,6 +23,7 @@ import {
 } from '../../incident/state/progress.js'
 import type { Reading } from '../../incident/state/reading.js'
 import { isUnknownOn } from '../../incident/state/unknown-loss-list.js'
+import { EPOCHS_OF_A_LEADERSHIP } from '../../incident/updates/observe-brokers.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
 import {
@@ -334,6 +335,7 @@ function replicaOf(
       ((facts.owed.size > 0 && facts.owed.has(`${broker} ${name}`)) || (origin.isRefilled && seen?.isGrowing === true)),
     mayHaveGrown:
       reported === null && seen?.source === 'broker' && seen.leaderEpoch < state.leaderEpoch && hasRole(broker, state),
+    isOutdated: !isTrusted && seen !== undefined && state.leaderEpoch >= seen.leaderEpoch + EPOCHS_OF_A_LEADERSHIP,
     stop: isAway ? disks.stop : null,
     isFlushed: isAway && disks.isFlushed,
     isPartlyChecked: reported === null && fate === 'kept' && stored?.isPartlyChecked === true,

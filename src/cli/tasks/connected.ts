@@ -22,6 +22,7 @@ import { type ResolvedConnection, resolveConnection } from '../../kafka/config/r
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { openTunnels } from '../../kafka/protocol/transport/tunnel.js'
 import { absoluteInput } from '../../lib/standard-input.js'
+import { Watch } from '../../recovery/read/current-evidence.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
@@ -56,6 +57,7 @@ export interface Connected {
   readonly journals: Journals
   /** The store of the facts that are remembered between runs, such as which brokers were seen with empty logs. */
   readonly memory: RememberedFactsStore
+  readonly watch: Watch
   /** The folder of the incident state. */
   readonly incidentFolder: string
   /** `host:port` of the bootstrap servers and controllers. They locate the incident state while nothing answers. */
@@ -121,6 +123,7 @@ export interface Target
     | 'readOnly'
     | 'journals'
     | 'memory'
+    | 'watch'
     | 'repairCommands'
     | 'hosts'
     | 'servers'
@@ -190,6 +193,7 @@ export async function resolveTarget(
     readOnly: settings.readOnly,
     journals,
     memory: rememberedFactsIn(servers, journalFolder),
+    watch: new Watch(),
     repairCommands,
     hosts: deployment
       ? new Hosts(null, settings.readOnly, null, deployment.supervisor)

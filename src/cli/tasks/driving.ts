@@ -40,6 +40,7 @@ export function driveSession(session: Session, options: DriveOptions): DriveSess
     timeLimitMs,
     pollMs,
     read: () => session.read(),
+    watch: session.ports.watch,
     portsAt: ({ connected, connection }) => ({
       ...local,
       commandOf: (...words) => programOn(connection)(words),

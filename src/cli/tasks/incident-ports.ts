@@ -35,6 +35,7 @@ export function incidentPortsOf(target: Omit<Target, 'connect'>): IncidentPorts 
   const holdMs = configuredHoldMs()
   return {
     ...ports,
+    watch: target.watch,
     ...(holdMs === null ? {} : { holdMs }),
     choices: (clusterId) => savedChoices(inStateFolder('drafts'), clusterId),
     bytesForSaves: ({ options }) =>

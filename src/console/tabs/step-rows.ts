@@ -160,6 +160,7 @@ const RISK_PHRASES: Readonly<Record<StepRiskCode, string>> = {
   recreateEmpty: 'restarts at offset 0',
   fewerReplicas: 'fewer replicas',
   stopForCopy: 'down during the copy',
+  unprovenStop: 'may be needless',
   endQuorum: 'pauses the quorum',
   supervised: 'you prevent restarts',
   untestedStrimzi: 'untested Strimzi',

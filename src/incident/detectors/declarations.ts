@@ -95,8 +95,6 @@ export interface BrokersByDeclaration {
   readonly emptied: ReadonlySet<number>
   /** Those of `emptied` that are known to have run since their loss. */
   readonly ranEmptied: ReadonlySet<number>
-  /** Those of `emptied` that had already run on their new disks when they were declared. */
-  readonly refilled: ReadonlySet<number>
   /** Running brokers whose current disks the operator has declared. */
   readonly explained: ReadonlySet<number>
 }
@@ -112,7 +110,6 @@ export function groupBrokersByDeclaration(declarations: readonly Declaration[] =
     ),
     emptied: brokersOf(isEmptied),
     ranEmptied: brokersOf((fact) => isEmptied(fact) && fact.phase !== 'down'),
-    refilled: brokersOf((fact) => isEmptied(fact) && fact.isRefilled === true),
     explained: brokersOf(({ phase, contradiction }) => phase === 'returned' && contradiction === undefined),
   }
 }

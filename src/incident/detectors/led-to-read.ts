@@ -7,7 +7,6 @@ import {
   type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
-import type { BrokersByDeclaration } from './declarations.js'
 import { type BrokerSeenEmpty, seenEmptyPartitionNames } from './seen-empty.js'
 
 // Selects the online partitions whose logs must be read, because their leader may have been emptied: its log began
@@ -92,42 +91,22 @@ const LATE_EPOCHS = 2
 
 /**
  * Whether a log that starts at offset 0 in `firstEpoch` may have been written wholly during this outage. In leader
- * epoch 9, that holds from epoch 7 on.
+ * epoch 9, that holds from epoch 7 on. This guess can make a log count as emptied, and never clears one.
  */
 export function beginsInThisOutage(firstEpoch: number, leaderEpoch: number): boolean {
   return firstEpoch >= leaderEpoch || (isLateEnoughToBeEmptied(firstEpoch) && firstEpoch >= leaderEpoch - LATE_EPOCHS)
 }
 
 /**
- * Whether a leader's log that starts at offset 0 in `firstEpoch` may have begun on a new disk. Many partitions get
- * their first record late, so normally only a log from this outage is suspected. That is a guess, and it gives way to
- * the operator's declarations: the log's age does not count if a replica has run on a new disk for an unknown time, or
- * if an emptied broker leads alone.
- *
- * Example: broker 1 returns emptied, and leads from epoch 5. Broker 2 copies its log, and restarts raise the epoch to 8
- * before anyone notices. Broker 3 has been down all along, and would still truncate its records when it starts.
- */
-export function mayBeginOnNewDisk(
-  firstEpoch: number,
-  { leaderEpoch, replicas, isr }: PartitionState,
-  { emptied, refilled }: BrokersByDeclaration,
-): boolean {
-  if (beginsInThisOutage(firstEpoch, leaderEpoch)) return true
-  const isDeclared = replicas.some((id) => refilled.has(id)) || (isr.length === 1 && isr.some((id) => emptied.has(id)))
-  return isDeclared && isLateEnoughToBeEmptied(firstEpoch)
-}
-
-/**
  * Whether all replica logs of the partition must be read, because its leader may have been emptied. If the leader's log
  * start is unknown and it has in-sync followers, a later reading asks for the log start again instead.
+ *
+ * The age of the log does not count. Example: broker 1 returns emptied, and leads from epoch 5. Broker 2 copies its log,
+ * and restarts raise the epoch to 30. Broker 3 has been down all along, and still truncates its records when it starts.
  */
-export function needsAllLogsRead(
-  state: PartitionState,
-  start: LogStart | undefined,
-  declared: BrokersByDeclaration,
-): boolean {
+export function needsAllLogsRead(state: PartitionState, start: LogStart | undefined): boolean {
   if (start === undefined) return state.isr.length === 1
-  return start.offset === 0 && (start.epoch === null || mayBeginOnNewDisk(start.epoch, state, declared))
+  return start.offset === 0 && (start.epoch === null || isLateEnoughToBeEmptied(start.epoch))
 }
 
 export interface LogDirsOfBroker {

@@ -35,6 +35,7 @@ import {
 import {
   detectWipeSinceSeenEmpty,
   hasRejoinedIsrWithNoRecordsAtRisk,
+  hasRetentionPassed,
   haveAllReplicasLostOldRecords,
   highestEndOfOtherReplicas,
   isLossAlreadyReported,
@@ -53,6 +54,7 @@ export interface SeenEmptyLogsUpdate {
  * - The broker is in sync under a leader that has the old records, or every replica is in sync.
  * - The broker's log has records from before it was seen empty, and they cannot have been copied from a leader.
  * - Another replica's log shows that the broker has led with the old records.
+ * - The broker is in sync or led last, and retention has passed the old records.
  *
  * A place in the ISR, ELR or last known ELR of an offline partition does not end the danger, because an empty log that
  * led for a moment is listed there too (test/real-brokers/emptied-leader.test.ts). Nor do newly written records.
@@ -97,6 +99,7 @@ export function updateSeenEmptyLogs(
         ...((isUnelectableUntilCaughtUp(broker, state, snapshot) ?? followed) && { followsFirst: true }),
       }
       if (hasRejoinedIsrWithNoRecordsAtRisk(broker, seen, state)) continue
+      if (hasRetentionPassed(seen, leadingLogOn(broker, state, evidence))) continue
       if (isOriginalDiskBack(broker, seen, state, evidence) || hasLedWithOriginalRecords(broker, seen, state, evidence))
         continue
       const log = logOfLeader(state, evidence)
@@ -264,11 +267,13 @@ function statesOf(
  */
 function isSettled(broker: number, seen: SeenEmptyPartition, state: PartitionState, log: ReplicaLog): boolean {
   if (allInSync(state)) return true
-  if (!isInSyncFollower(broker, state)) return false
-  const held = highestEndOfOtherReplicas(seen)
-  // If the leader's log starts at or after the highest end that the other replicas had, retention has deleted the old
-  // records.
-  return hasRecordsBeforeEpoch(seen.leaderEpoch, log) || (held > 0 && log.logStartOffset >= held)
+  return isInSyncFollower(broker, state) && hasRecordsBeforeEpoch(seen.leaderEpoch, log)
+}
+
+/** The log of the leader if the broker is in its ISR, or the broker's own if it led an offline partition last. */
+function leadingLogOn(broker: number, state: PartitionState, evidence?: PartitionEvidence): ReplicaLog | null {
+  if (state.leader !== null) return state.isr.includes(broker) ? logOfLeader(state, evidence) : null
+  return lastLeader(state) === broker ? logReadFromBroker(broker, evidence) : null
 }
 
 function allInSync({ replicas, isr }: PartitionState): boolean {

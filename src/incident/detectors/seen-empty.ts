@@ -89,6 +89,21 @@ export function withLossesMarkedReported(
   return seen.map((one) => ({ ...one, partitions: one.partitions.map(mark), elected: one.elected.map(mark) }))
 }
 
+/** Takes from the sightings all that shows these brokers' logs to be without records, since a run may have filled them. */
+export function withSightingsOutdated(
+  seen: readonly BrokerSeenEmpty[],
+  mayHaveRun: (broker: number) => boolean,
+): BrokerSeenEmpty[] {
+  return seen.map((one) => {
+    const outdated = (log: SeenEmptyPartition): SeenEmptyPartition => ({
+      ...log,
+      held: log.held.filter(({ broker, logEndOffset }) => logEndOffset > 0 || !mayHaveRun(broker)),
+      ...(mayHaveRun(one.broker) && { isOutdated: true }),
+    })
+    return { ...one, partitions: one.partitions.map(outdated), elected: one.elected.map(outdated) }
+  })
+}
+
 type EmptyReplicaTest = (broker: number, partition: TopicPartition) => boolean
 
 /**
@@ -109,7 +124,7 @@ export function emptyReplicaLookup(
       const name = partitionName(one)
       const brokers = byName.get(name) ?? new Set<number>()
       byName.set(name, brokers)
-      if (isSurelyEmptied(one)) brokers.add(broker)
+      if (isSurelyEmptied(one) && !one.isOutdated) brokers.add(broker)
       for (const held of one.held) if (held.logEndOffset === 0) brokers.add(held.broker)
     }
   }

@@ -47,6 +47,8 @@ export const seenEmptyPartitionSchema = partitionAtEpochSchema.extend({
    * records suggest that the disk was not replaced.
    */
   unsure: z.literal(true).exactOptional(),
+  /** Set if the broker may have run since. The sighting still warns, but no longer shows that the log has no record. */
+  isOutdated: z.literal(true).exactOptional(),
   /** The controllers showed that the replica has not led since it was emptied, and must catch up before it can. */
   followsFirst: z.literal(true).exactOptional(),
   /** The leader epoch in which the loss was reported, accepted in an election, or ruled out. No wipe is reported after it. */

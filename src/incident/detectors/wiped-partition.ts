@@ -56,9 +56,19 @@ export function wipedPartition(broker: number, seen: SeenEmptyPartition, seenAt:
   return { ...partitionAtEpoch(seen), broker, held: seen.held, seenAt, noticedAt: now }
 }
 
-function lacksOldRecords(seen: SeenEmptyPartition, log: ReplicaLog): boolean {
+/**
+ * Whether a log starts after the records that the other replicas held, so that lacking them is no sign of a wipe. Example:
+ * broker 1 was seen empty while broker 2 held offsets 0-4,999, and now starts at 6,000. If nothing shows what they held,
+ * and the broker may have run unwatched, any deletion counts.
+ */
+export function hasRetentionPassed(seen: SeenEmptyPartition, log: ReplicaLog | null): boolean {
+  if (log === null) return false
   const furthest = highestEndOfOtherReplicas(seen)
-  if (furthest > 0 && log.logStartOffset >= furthest) return false
+  return furthest > 0 ? log.logStartOffset >= furthest : seen.isOutdated === true && log.logStartOffset > 0
+}
+
+function lacksOldRecords(seen: SeenEmptyPartition, log: ReplicaLog): boolean {
+  if (hasRetentionPassed(seen, log)) return false
   const [first] = log.epochs
   // If the records have no epochs, they may be the old ones, so the log does not count as lacking them.
   return isEmptyLog(log) || (first !== undefined && first.epoch >= seen.leaderEpoch)

@@ -7,6 +7,7 @@ import { parseJson } from '../../lib/json.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { isJsonObject } from '../../lib/strict-json.js'
 import { partitionAtEpochSchema } from '../detectors/seen-partition.js'
+import { lastSeenSchema } from '../state/last-seen.js'
 import type { Hold, Voter } from '../state/node-records.js'
 import {
   type CopyTarget,
@@ -145,6 +146,7 @@ const progressFields = {
   recordsElections: flag,
   servers: z.array(z.string()),
   brokers: z.array(broker),
+  lastSeen: lastSeenSchema.exactOptional(),
   failedDirs: z.array(failedDir),
   partitions: z.array(watched),
   disks: z.array(disk),

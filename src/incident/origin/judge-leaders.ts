@@ -20,7 +20,7 @@ import {
   type BrokerStates,
   beginsInThisOutage,
   hasLeadershipStayedInIsr,
-  mayBeginOnNewDisk,
+  isLateEnoughToBeEmptied,
   mayHaveEmptiedLeaderAndUnavailableReplica,
   unavailableReplicasOf,
 } from '../detectors/led-to-read.js'
@@ -32,7 +32,7 @@ import {
   seenEmptyLogLookup,
   surelyEmptiedLogsOfBroker,
 } from '../detectors/seen-empty.js'
-import { hasRejoinedIsrWithNoRecordsAtRisk } from '../detectors/wiped-partition.js'
+import { hasRejoinedIsrWithNoRecordsAtRisk, hasRetentionPassed } from '../detectors/wiped-partition.js'
 import { buildEmptiedLogPredicate } from './blank-disks.js'
 import { isLateLogOfLostDisk, type LostDisks } from './late-log.js'
 
@@ -102,7 +102,9 @@ export function findEmptiedLeaders(
     // In-sync followers have the leader's log, so what was seen of them is evidence about the leader too.
     const sightings = [broker, ...state.isr].flatMap((id) => {
       const one = sightingOf(id, state)
-      return one === undefined || hasRejoinedIsrWithNoRecordsAtRisk(id, one, state) ? [] : one
+      const isOver =
+        one === undefined || hasRejoinedIsrWithNoRecordsAtRisk(id, one, state) || hasRetentionPassed(one, log)
+      return isOver ? [] : one
     })
     const sure = sightings.filter(isSurelyEmptied)
     if (sure.length > 0) {
@@ -119,7 +121,7 @@ export function findEmptiedLeaders(
     const start = startEpochOf(log, state)
     // A log that was once suspected of having been emptied stays suspect, however many epochs have passed. Only records
     // in the leader's log from before the epoch of that suspicion clear it.
-    if (start === null || !mayBeginOnNewDisk(start, state, declared))
+    if (start === null || !isLateEnoughToBeEmptied(start))
       return sightings.every((one) => hasRecordsBeforeEpoch(one.leaderEpoch, log)) ? 'well' : 'maybeEmptied'
     // A log with records raises no alarm by its looks alone, because restoring the old records would truncate them.
     const isLastReplica = isAlone && unavailableReplicasOf(state, brokers).length > 1

@@ -165,6 +165,11 @@ export class LogOrigins {
     return this.#signs.isInLostDir(log) || this.#signs.wasReplaced(log.broker, state)
   }
 
+  /** Whether the controllers saw the broker start without this replica's directory, and not catch up since. */
+  wasReplaced(broker: number, state: PartitionState): boolean {
+    return this.#signs.wasReplaced(broker, state)
+  }
+
   /** The leader epoch from which the log began again at offset 0, or undefined if it was not seen emptied. */
   emptiedIn(broker: number, state: PartitionState): number | undefined {
     return this.#signs.rememberedFactsIn(broker, state)

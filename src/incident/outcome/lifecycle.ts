@@ -1,5 +1,5 @@
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import { hasReplicas, isCountedOn } from '../../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, hasReplicas, isCountedOn } from '../../kafka/cluster/snapshot.js'
 import { declarationAppliesToNextStart } from '../detectors/declarations.js'
 import { hasNoQuorum } from '../nodes/observe-nodes.js'
 import { type EarlierIncident, type Incident, isSameDir, NO_PROGRESS, type Progress } from '../state/progress.js'
@@ -44,7 +44,7 @@ export function begun(incident: Incident, reading: Reading, at: Date): Incident 
   const { progress } = incident
   const id = at.toISOString()
   if (progress.id === null) return { ...incident, progress: { ...progress, id, recordsElections: true } }
-  if (isOpen(progress) || (isRecent(progress, at) && !showsNewOutage(reading, progress))) return incident
+  if (isOpen(progress) || (isRecent(progress, at) && !showsNewOutage(reading.snapshot, progress))) return incident
   const { earlier = [], ...last } = progress
   // However old the incident is, a differing replica still differs, and an unfinished repair has left one out.
   const { repairs } = progress
@@ -74,7 +74,7 @@ function endOf({ finishedAt, electionsJudgedUntil }: Progress): Date {
 }
 
 /** Whether a broker, a log directory, a partition or the quorum has failed since the incident finished. */
-function showsNewOutage({ snapshot }: Reading, progress: Progress): boolean {
+export function showsNewOutage(snapshot: ClusterSnapshot, progress: Progress): boolean {
   const { brokers, failedDirs, partitions } = progress
   const end = endOf(progress)
   const wasCountedOn = (id: number): boolean => isCountedOn(brokers.find((broker) => broker.id === id)?.state ?? 'up')
@@ -108,7 +108,7 @@ export function finished({ remembered, progress }: Incident, missingFolders: Rea
   if (!isOpen(progress)) return { remembered, progress }
   if (progress.isRoutine) return { remembered, progress: lastOf(progress.earlier ?? []) }
   const { declarations = [], ...rest } = remembered
-  // Only declarations about a broker's next start outlast the incident, as for a broker that is gone.
+  // The declarations about a broker's next start, as of one that is gone, last until the next outage (runs/expiry.ts).
   const lasting = declarations.filter(declarationAppliesToNextStart)
   const timeline = [...progress.timeline, { at, text: 'The steps of the outage are done.', step: null }]
   const hasLoss = lostWithoutConsent(knownLossesOf(progress, missingFolders)).length > 0

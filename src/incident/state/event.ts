@@ -106,6 +106,12 @@ export type FactEvent =
   /** `path` is that of the election report that the mounted disk was compared with. */
   | { readonly type: 'logsSaved'; readonly broker: number; readonly path: string; readonly saved: readonly SavedLog[] }
 
+/** A broker whose evidence no longer counts, because it `mayHaveRun` since, or because it is of `anotherIncident`. */
+export interface Expiry {
+  readonly broker: number
+  readonly cause: 'mayHaveRun' | 'anotherIncident'
+}
+
 /**
  * The events of an incident's course. The function `update` applies them to the incident state, which is what this
  * machine remembers of an outage between runs.
@@ -117,6 +123,7 @@ export type IncidentEvent = { readonly at: Date } & (
       /** The addresses at which the cluster was reached. */
       readonly servers: readonly string[]
     }
+  | { readonly type: 'evidenceExpired'; readonly expiries: readonly Expiry[] }
   /** Another machine's incident state for the same cluster. */
   | { readonly type: 'imported'; readonly incident: Required<Incident> }
   | ({ readonly type: 'directoriesRead' } & DirectoriesRead)

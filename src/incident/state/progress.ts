@@ -10,6 +10,7 @@ import type { StopKind } from '../../kafka/replication/return-effect.js'
 import type { RememberedFacts } from '../detectors/remembered.js'
 import type { PartitionAtEpoch } from '../detectors/seen-partition.js'
 import type { DeletionEvidence, ReplicaCheck, ReplicaRepair, ServedAgain, TransactionFinding } from './findings.js'
+import type { LastSeen } from './last-seen.js'
 import { type NodeRecords, nodeRecordOf, nodesWith } from './node-records.js'
 import type { SeenCluster } from './seen-placements.js'
 import type { ServiceHistory } from './service-history.js'
@@ -44,6 +45,8 @@ export interface Progress extends NodeRecords {
   readonly servers: readonly string[]
   /** The brokers as they were last seen. */
   readonly brokers: readonly Broker[]
+  /** Absent until a reading has shown the metadata. */
+  readonly lastSeen?: LastSeen
   readonly failedDirs: readonly FailedDir[]
   /** Sorted by topic, then partition. */
   readonly partitions: readonly WatchedPartition[]

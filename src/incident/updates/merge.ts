@@ -74,8 +74,11 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
       }
     },
   )
-  const { recordsElections: _, ...both } = { ...earlier, ...later }
+  const { recordsElections: _, lastSeen: __, ...both } = { ...earlier, ...later }
+  // The evidence of both sides has to hold against all that has happened since the older of their last readings.
+  const [seenHere, seenThere] = [local.id === null ? imported.lastSeen : local.lastSeen, imported.lastSeen]
   return {
+    ...(seenHere && seenThere && { lastSeen: seenThere.at < seenHere.at ? seenThere : seenHere }),
     ...withUnfinishedRepairs(
       withoutRoutine(withoutLocalPaths(both)),
       local.repairs,

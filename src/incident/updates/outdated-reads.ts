@@ -122,7 +122,7 @@ function hasLedOrJoinedIsr(broker: number, before: PartitionState, now: Partitio
  * Downgrades the logs that were read from the disk of a broker that has run since: they now count only as logs that
  * were once seen. Their directory is dropped, because a path on a mounted disk is not the path on the broker.
  */
-function downgradeDiskLogs(watched: WatchedPartition, hasRun: (broker: number) => boolean): WatchedPartition {
+export function downgradeDiskLogs(watched: WatchedPartition, hasRun: (broker: number) => boolean): WatchedPartition {
   const isOutdated = ({ source, log }: SeenLog): boolean => source === 'disk' && hasRun(log.broker)
   if (!watched.logs.some(isOutdated)) return watched
   // The log cannot have changed while its broker was down, so it was still valid in the offline partition's epoch.

@@ -63,6 +63,7 @@ export async function confirmAndRecheck<R extends AssessedCluster>(
   const isAsked = !isApproved || followsManualWork
   const phrase = isApproved ? null : stepConfirmationPhrase(preview, session.savedAs)
   const answer = isAsked ? await operator.confirm({ kind: 'step', step, phrase, changes }) : 'yes'
+  if (isAsked) run.noteAsked()
   if (answer !== 'yes') return answer === 'skip' ? run.skip(step, assessed) : 'decision'
   const isOutdated = operator.takesTimeToAnswer ? isAsked || !run.isFresh(assessed) : changes && !run.isFresh(assessed)
   if (!isOutdated) return { step, assessed }

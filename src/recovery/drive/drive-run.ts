@@ -51,6 +51,11 @@ export class DriveRun<R extends AssessedCluster> {
     return assessed
   }
 
+  /** Notes that the operator was asked. A person can take any time to answer, and brokers can run unseen meanwhile. */
+  noteAsked(): void {
+    if (this.operator.takesTimeToAnswer) this.session.watch?.noteGap()
+  }
+
   /**
    * Whether this run has just made the reading, so that a second one would only prolong the outage. A reading stays
    * fresh for as long as it took to make. One that a front end has passed in may have any age, and is never fresh.

@@ -1,5 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
+import type { Watch } from '../read/current-evidence.js'
 import type { DiskDeclarationPorts } from './declarations/statement.js'
 import type { HostCommandSettings } from './nodes/host-command.js'
 import type { StepOutcome } from './ports/operator.js'
@@ -22,6 +23,8 @@ export interface DriveSession<R extends AssessedCluster> extends HostCommandSett
   readonly timeLimitMs?: number | undefined
   /** The shortest pause between two readings of the cluster while the driver waits. */
   readonly pollMs: number
+  /** Is told when the driver has waited for a person, and so has not followed the cluster. */
+  readonly watch?: Pick<Watch, 'noteGap'> | undefined
   read(): Promise<R>
   /**
    * Returns the cluster client and the other dependencies that steps use (see `DrivePorts`). They belong to one

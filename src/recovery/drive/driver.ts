@@ -204,6 +204,7 @@ export class Driver<R extends AssessedCluster> {
     if (inquiry !== undefined && !areRemediesInDryRun) return this.#attempt(inquiry, assessed)
     const why = beyond === null ? null : `${step.title} That needs your approval: ${beyond}.`
     const answer = await this.#run.approval.request(this.#run.operator, assessment, this.#run.session, ports, why)
+    this.#run.noteAsked()
     this.#isAuto = answer !== 'skip'
     return answer === 'no' ? 'decision' : 'next'
   }
@@ -250,6 +251,7 @@ export class Driver<R extends AssessedCluster> {
       steps,
       assessed.assessment,
       async (mustReadAgain) => {
+        this.#run.noteAsked()
         const latest = mustReadAgain ? await this.#run.read() : assessed
         return { assessment: latest.assessment, ports: this.#run.session.portsAt(latest) }
       },

@@ -1,5 +1,4 @@
 import { hasInternalTopic } from '../../incident/detectors/all-empty.js'
-import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { type EmptiedLeaderEvidence, NO_LEADER_LOGS } from '../../incident/detectors/led-by-emptied.js'
 import {
   directoriesWithRecords,
@@ -30,7 +29,7 @@ export interface EmptiedLeaderOptions extends Pick<EmptiedLeaderEvidence, 'holds
 export async function readEmptiedLeaderEvidence(
   cluster: LedCluster,
   snapshot: ClusterSnapshot,
-  { seenEmpty, declarations }: Pick<RememberedFacts, 'seenEmpty' | 'declarations'>,
+  { seenEmpty }: Pick<RememberedFacts, 'seenEmpty'>,
   durationMs: number,
   { leaderStarts, holdsNothing = () => false, isUnreadable = () => false }: EmptiedLeaderOptions,
 ): Promise<EmptiedLeaderEvidence> {
@@ -39,10 +38,8 @@ export async function readEmptiedLeaderEvidence(
     !unavailableReplicasOf(state, brokers).every((id) => holdsNothing(id, state, null))
   const atStake = partitionsToCheckForEmptiedLeader(snapshot, brokers).filter(isAtStake)
   const startOf = await leaderStarts.ofSuspects(cluster, snapshot, atStake, durationMs)
-  const declared = groupBrokersByDeclaration(declarations)
   const suspects = new Map<string, PartitionState>()
-  for (const state of atStake)
-    if (needsAllLogsRead(state, startOf(state), declared)) suspects.set(partitionName(state), state)
+  for (const state of atStake) if (needsAllLogsRead(state, startOf(state))) suspects.set(partitionName(state), state)
   const doubtful = suspects.size > 0
   for (const state of seenEmptyPartitionsWithLeader(snapshot, seenEmpty)) suspects.set(partitionName(state), state)
   if (suspects.size === 0) return NO_LEADER_LOGS

@@ -5,6 +5,7 @@ import type { Incident } from '../../incident/state/progress.js'
 import type { Reading } from '../../incident/state/reading.js'
 import { type ClusterSnapshot, withoutLeader } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
+import { withCurrentEvidence } from './current-evidence.js'
 import { missingFoldersOf } from './missing-salvages.js'
 import { observeAndAssess } from './observe-and-assess.js'
 import type { IncidentPorts } from './ports.js'
@@ -15,8 +16,9 @@ import type { IncidentPorts } from './ports.js'
  * began, because those steps need the hosts. Rejects if the state is damaged.
  */
 export async function assessFromRecord(ports: IncidentPorts, clusterId: string, now: Date): Promise<Assessment | null> {
-  const incident = await loadIncident(ports, clusterId)
-  if (!canOrderStarts(incident.progress)) return null
+  const stored = await loadIncident(ports, clusterId)
+  if (!canOrderStarts(stored.progress)) return null
+  const incident = await withCurrentEvidence(ports, stored, rememberedView(stored, clusterId, now).snapshot, false)
   const missingFolders = await missingFoldersOf(incident.progress, ports.hasSalvage)
   return observeAndAssess({ ...rememberedView(incident, clusterId, now), missingFolders }, incident, ports)
 }

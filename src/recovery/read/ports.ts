@@ -8,6 +8,7 @@ import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { Service } from '../../kafka/cluster/service.js'
 import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import type { CheckedCluster } from './check-replicas.js'
+import type { Watch } from './current-evidence.js'
 import type { GroupFollower } from './group-follower.js'
 import type { HistoryStartReader } from './history-starts.js'
 import type { LeaderStarts } from './leader-starts.js'
@@ -67,6 +68,8 @@ export interface IncidentPorts extends IncidentStores {
   readonly strayFolders?: StrayFolderReader
   readonly historyStarts?: HistoryStartReader
   readonly leftOutDirs?: LeftOutDirSearch
+  /** Without it, each reading follows a gap. */
+  readonly watch?: Watch
   /** Without it, each reading asks the leaders for their log starts itself. */
   readonly leaderStarts?: LeaderStarts
   /** Absent in commands that stop, start or show no node, so that they wait for no host. */

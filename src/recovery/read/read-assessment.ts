@@ -22,6 +22,7 @@ import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { withCheckedReplicas } from './check-replicas.js'
 import { configuredVoters } from './configured-voters.js'
+import { withCurrentEvidence } from './current-evidence.js'
 import { GroupFollower } from './group-follower.js'
 import { LeaderStarts } from './leader-starts.js'
 import { onlinePartitionsToRead } from './led-logs.js'
@@ -75,20 +76,27 @@ export async function readAssessment(
   )
     throw new NoBrokerReachableError([], 'every broker is down')
   const last = previous?.reading.snapshot.clusterId === clusterId ? previous.incident.remembered : undefined
+  const loaded = last?.trouble === undefined ? await loadFacts(ports.memory, clusterId) : last
+  const known = await withCurrentEvidence(
+    ports,
+    { remembered: loaded, progress: stored.progress },
+    first,
+    isLive(first),
+  )
+  const { progress } = known
   const facts: Facts = {
-    before: last?.trouble === undefined ? await loadFacts(ports.memory, clusterId) : last,
+    before: known.remembered,
     add: (before, event) => keepFacts(ports.memory, clusterId, event, before),
   }
   // Reassignments are read before the logs, because `readLogs` ends by checking that no leader has changed meanwhile.
   const early = await readMoves(cluster, first, facts.before, options)
-  const isIncident = isOpen(stored.progress) || first.partitions.some(isUnderReplicated)
+  const isIncident = isOpen(progress) || first.partitions.some(isUnderReplicated)
   const startOf = isIncident ? await leaderStarts.ofAll(cluster, first) : undefined
-  const known = { remembered: facts.before, progress: stored.progress }
   const { examined, logs, remembered } = await readLogs(cluster, first, facts, {
     ...options,
     leaderStarts,
-    expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
-    holdsNothing: (broker, state, leaderLog) => hasNothingToWipe(stored.progress, state, broker, leaderLog),
+    expected: [...(options.expected ?? []), ...recordedLogs(progress)],
+    holdsNothing: (broker, state, leaderLog) => hasNothingToWipe(progress, state, broker, leaderLog),
     isUnreadable: unreadableLogLookup(known),
     alsoRead: (snapshot) => [
       ...onlinePartitionsToRead(snapshot, known, startOf),
@@ -105,14 +113,14 @@ export async function readAssessment(
   const moves = listed ?? NO_MOVES
   const [left, missingFolders, voters] = await Promise.all([
     ports.leftByElections(snapshot.clusterId),
-    missingFoldersOf(stored.progress, ports.hasSalvage),
+    missingFoldersOf(progress, ports.hasSalvage),
     configuredVoters(cluster, snapshot),
   ])
   const { alarms, unsure } = alarmsAndPossiblyEmptiedLeaders({ ...examined, snapshot }, remembered)
   const returned = brokersReturned(first, snapshot, (was) => was === 'down')
   const reading: Reading = {
     snapshot,
-    isLive: snapshot.problems.every(({ code }) => code !== 'noMetadata'),
+    isLive: isLive(snapshot),
     ...(returned.length > 0 && { returned }),
     ...(previous && last && isServiceKnown(previous) && { previousAt: previous.reading.snapshot.readAt }),
     logs: new Map(logs.map((evidence) => [partitionName(evidence.state), evidence])),
@@ -139,8 +147,8 @@ export async function readAssessment(
     ...voters,
     missingFolders,
   }
-  const before = { remembered, progress: stored.progress }
-  const completed = (await ports.historyStarts?.complete(reading, stored.progress)) ?? reading
+  const before = { remembered, progress }
+  const completed = (await ports.historyStarts?.complete(reading, progress)) ?? reading
   const assessed = await observeAndAssess(
     (await ports.leftOutDirs?.complete(cluster, leaderStarts, completed, before)) ?? completed,
     before,
@@ -155,6 +163,10 @@ export async function readAssessment(
   const assessment = withClosingSteps(await withCheckedReplicas(cluster, ports, advised, options.durationMs))
   const { directories, durationMs } = options
   return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
+}
+
+function isLive({ problems }: ClusterSnapshot): boolean {
+  return problems.every(({ code }) => code !== 'noMetadata')
 }
 
 /**

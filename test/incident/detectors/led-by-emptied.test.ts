@@ -253,7 +253,7 @@ describe('which logs are read', () => {
 
   it('reads on where a log begins with the present leadership, and where a leader that is alone was not read', () => {
     const isRead = (start: Parameters<typeof needsAllLogsRead>[1], of: PartitionState = state) =>
-      needsAllLogsRead(of, start, groupBrokersByDeclaration())
+      needsAllLogsRead(of, start)
     expect(isRead({ offset: 0, epoch: 4 })).toBe(true)
     expect(isRead({ offset: 0, epoch: null })).toBe(true)
     expect(isRead({ offset: 0, epoch: 3 })).toBe(true)

@@ -1,0 +1,144 @@
+import {
+  type ClusterSnapshot,
+  hasReplicas,
+  isZookeeperBlackout,
+  type PartitionState,
+} from '../../kafka/cluster/snapshot.js'
+import { brokerDisksLookup } from '../disks/disks.js'
+import { isOpen, RECENT_MS, showsNewOutage } from '../outcome/lifecycle.js'
+import type { Expiry } from '../state/event.js'
+import { type Leadership, leadershipLookup, partitionsLackingReplicas } from '../state/last-seen.js'
+import { brokerAskedToStart, type Incident } from '../state/progress.js'
+
+// Decides how long the evidence about a broker's disks counts. Evidence is a reading of its logs, an answer about its
+// disks, a consent to give its logs up, or a sighting of an empty log. All of it describes one run of the broker, and
+// the program is not there most of the time: between two commands, the broker can have started, led and died again.
+
+/** The time for which this program has followed the cluster without a gap. */
+export interface Watched {
+  readonly since: Date
+  /** Whether this is the first reading of that time, so that anything can have happened since the stored one. */
+  readonly isAfterGap: boolean
+}
+
+/**
+ * The brokers whose evidence ends with this snapshot.
+ *
+ * Evidence ends with its incident, and after `RECENT_MS`, since disks are also exchanged under a broker that does not
+ * run. Until then it holds only by one of these proofs:
+ * - It is newer than the last gap, so this program would have seen a run.
+ * - The controllers show the same broker epoch as when it was made.
+ * - The leader epochs of the broker's partitions leave no room for a run that matters (`isAccountedFor`).
+ *
+ * Example: the disk of broker 3 is read while broker 1 leads in epoch 8. The next command finds broker 1 leading in
+ * epoch 12. Broker 3 may have led in between, and hold records that no one else has, so its disk is unread again.
+ * @param isLive false if the snapshot has no current metadata, so that leaders cannot be compared
+ */
+export function expiriesAt(incident: Incident, snapshot: ClusterSnapshot, watched: Watched, isLive: boolean): Expiry[] {
+  const { progress } = incident
+  const isNewIncident = progress.finishedAt !== null && showsNewOutage(snapshot, progress)
+  const isTooOld = (at: Date): boolean => isOpen(progress) && watched.since.getTime() - at.getTime() >= RECENT_MS
+  let unaccounted: ReadonlySet<number> | undefined
+  return [...oldestEvidenceByBroker(incident)].flatMap(([broker, at]): Expiry | [] => {
+    if (hasOnlyStrandedLogs(incident, snapshot, broker)) return []
+    if (isNewIncident || isTooOld(at)) return { broker, cause: 'anotherIncident' }
+    if (!isLive || (at >= watched.since && !watched.isAfterGap)) return []
+    const byControllers = hasRunByControllers(incident, snapshot, broker, at, watched)
+    unaccounted ??= brokersOfUnaccountedPartitions(incident, snapshot, watched)
+    return (byControllers ?? unaccounted.has(broker)) ? { broker, cause: 'mayHaveRun' } : []
+  })
+}
+
+function oldestEvidenceByBroker({ remembered, progress }: Incident): Map<number, Date> {
+  const oldest = new Map<number, Date>()
+  const note = (broker: number, at: Date): void => {
+    if (at <= (oldest.get(broker) ?? at)) oldest.set(broker, at)
+  }
+  for (const { broker, at, phase } of remembered.declarations ?? []) if (phase !== 'past') note(broker, at)
+  for (const { broker, readAt } of progress.disks) if (readAt !== undefined) note(broker, readAt)
+  for (const { broker, at } of progress.looks ?? []) note(broker, at)
+  for (const { broker, seenAt, partitions, elected } of remembered.seenEmpty) {
+    for (const { isOutdated, held } of [...partitions, ...elected]) {
+      if (!isOutdated) note(broker, seenAt)
+      for (const other of held) if (other.logEndOffset === 0) note(other.broker, seenAt)
+    }
+  }
+  return oldest
+}
+
+/**
+ * Whether the broker has no replica any more, and its old disk is still to be saved. No run can change those logs, and
+ * no step would ask for that disk again.
+ */
+function hasOnlyStrandedLogs(incident: Incident, snapshot: ClusterSnapshot, broker: number): boolean {
+  return (
+    !isZookeeperBlackout(snapshot) &&
+    !hasReplicas(snapshot, broker) &&
+    brokerDisksLookup(incident)(broker).hasStrandedLogs()
+  )
+}
+
+/**
+ * Whether the broker has run unwatched since `at`, by its broker epoch. Null if that does not show it. A new epoch says
+ * nothing about a broker that is up, or was asked to start: its evidence is about that very start.
+ */
+function hasRunByControllers(
+  { progress }: Incident,
+  { controllers, brokers }: ClusterSnapshot,
+  broker: number,
+  at: Date,
+  { isAfterGap }: Watched,
+): boolean | null {
+  const epoch = controllers?.history?.brokers.get(broker)?.epoch
+  const run = progress.lastSeen?.runs.find((one) => one.broker === broker)
+  if (epoch === undefined || run === undefined) return null
+  if (epoch === run.epoch) return run.since <= at ? false : null
+  const isDown = brokers.every(({ id, state }) => id !== broker || state === 'down')
+  return isAfterGap && isDown && brokerAskedToStart(progress) !== broker ? true : null
+}
+
+/** The brokers with a replica of a partition whose leaders since the last reading are not accounted for. */
+function brokersOfUnaccountedPartitions(incident: Incident, snapshot: ClusterSnapshot, watched: Watched): Set<number> {
+  const leadershipOf = leadershipLookup(incident.progress.lastSeen)
+  const leaving = brokersKnownToLeave(incident)
+  const brokers = new Set<number>()
+  for (const state of partitionsLackingReplicas(snapshot)) {
+    const isUncleanOn = snapshot.topicConfigs.get(state.topic)?.uncleanLeaderElection === true
+    if (isAccountedFor(leadershipOf(state), state, leaving, { ...watched, isUncleanOn })) continue
+    for (const broker of state.replicas) brokers.add(broker)
+  }
+  return brokers
+}
+
+/** The brokers that had already failed at the last reading, that are declared to be down, or that a step has asked to stop. */
+function brokersKnownToLeave({ remembered, progress: { brokers, asked, failedDirs } }: Incident): Set<number> {
+  const stopped = asked?.step.kind === 'stop' ? asked.step.broker : null
+  return new Set([
+    ...brokers.flatMap(({ id, state }) => (state !== 'up' || id === stopped ? id : [])),
+    ...failedDirs.map(({ broker }) => broker),
+    ...(remembered.declarations ?? []).flatMap(({ broker, phase }) => (phase === 'down' ? broker : [])),
+  ])
+}
+
+/**
+ * Whether an unwatched run of a replica cannot have left it with committed records that the partition lacks.
+ *
+ * A replica that only follows has nothing but its leader's records. That matters once the leader is lost: by a new
+ * failure, or by an unclean election. To lead and stop again, a replica needs two leader epochs. So one new epoch is
+ * accounted for, as by an election or a failover, and one more for each in-sync broker that was known to leave.
+ *
+ * Example: a partition is offline in epoch 8, and has a leader in epoch 9 at the next command. No one else has led.
+ */
+function isAccountedFor(
+  before: Leadership,
+  now: PartitionState,
+  leaving: ReadonlySet<number>,
+  { isAfterGap, isUncleanOn }: Watched & { readonly isUncleanOn: boolean },
+): boolean {
+  const newEpochs = now.leaderEpoch - before.leaderEpoch
+  const left = before.serving.filter((id) => leaving.has(id)).length
+  const wasServing = left < before.serving.length
+  if (wasServing && now.leader === null) return false
+  if (!isAfterGap || newEpochs === 0) return true
+  return newEpochs > 0 && newEpochs <= left + 1 && !(wasServing && isUncleanOn)
+}
