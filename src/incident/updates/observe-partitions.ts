@@ -4,6 +4,7 @@ import { sameList, sameRead, sameState } from '../../kafka/cluster/same-reads.js
 import {
   byTopicPartition,
   lastLeader,
+  mayHideTopics,
   type PartitionState,
   partitionName,
   passedOverIn,
@@ -59,9 +60,10 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
   for (const before of toWatch(progress.partitions, reading)) {
     if (watched.size % STRIDE === 0) yield
     const state = findPartition(reading.snapshot.partitions, before)
-    // Without permission a topic is not listed, and its summary must not vanish for that.
+    // A topic that is not listed may only be hidden, and what its replicas held must not be forgotten for that.
     if (state === undefined) {
-      if (isInSummary(before)) watched.set(partitionName(before), { ...before, logs: [] })
+      if (mayHideTopics(reading.snapshot)) watched.set(partitionName(before), before)
+      else if (isInSummary(before)) watched.set(partitionName(before), { ...before, logs: [] })
       continue
     }
     const kept = before.state === null || sameTopic(before.state, state.topicId) ? before : newlyWatched(state)
