@@ -322,10 +322,13 @@ test.each([
   },
 )
 
-test('an emptied broker that starts as a follower casts no doubt on a log from before the outage', async () => {
-  const { run, simulator, nextSteps } = await ledSinceEpoch5([2], 30, logTo(3, { 5: 0 }))
+test('an emptied broker that starts as a follower gets no leader stopped for a log from before the outage', async () => {
+  const { run, simulator, nextSteps, mount } = await ledSinceEpoch5([2], 30, logTo(3, { 5: 0 }))
   await run('declare', '--broker', '1', '--disks', 'emptied')
   await simulator.apply({ brokerUp: 1 })
+  expect(await nextSteps()).toEqual(['declare 2', 'declare 3', 'start 3'])
+  await mount(3)
+  await run('recover', '--yes')
   expect(await nextSteps()).toEqual(['start 3'])
 })
 

@@ -307,7 +307,12 @@ function replicaOf(
   const held = reported ?? stored?.salvageable ?? stored?.log ?? unanswered
   const isOnDisk = reported === null && isOnMountedDisk(seen, disks)
   const diskSource = isOnDisk ? 'disk' : null
-  const isTrusted = reported !== null || seen?.source === 'disk' || disks.isAsLastRead
+  const isOutdated =
+    reported === null &&
+    seen?.source === 'broker' &&
+    !disks.wasOnline(state) &&
+    state.leaderEpoch >= seen.leaderEpoch + EPOCHS_OF_A_LEADERSHIP
+  const isTrusted = reported !== null || seen?.source === 'disk' || (disks.isAsLastRead && !isOutdated)
   const log = logToLeadWith(broker, fate, isTrusted ? (reported ?? stored?.log ?? null) : null)
   const origin = replicaOriginOf({ broker, fate, log, isOnDisk }, state, evidence ?? undefined, watched, facts.origins)
   return {
@@ -335,7 +340,7 @@ function replicaOf(
       ((facts.owed.size > 0 && facts.owed.has(`${broker} ${name}`)) || (origin.isRefilled && seen?.isGrowing === true)),
     mayHaveGrown:
       reported === null && seen?.source === 'broker' && seen.leaderEpoch < state.leaderEpoch && hasRole(broker, state),
-    isOutdated: !isTrusted && seen !== undefined && state.leaderEpoch >= seen.leaderEpoch + EPOCHS_OF_A_LEADERSHIP,
+    isOutdated,
     stop: isAway ? disks.stop : null,
     isFlushed: isAway && disks.isFlushed,
     isPartlyChecked: reported === null && fate === 'kept' && stored?.isPartlyChecked === true,

@@ -89,17 +89,22 @@ export function withLossesMarkedReported(
   return seen.map((one) => ({ ...one, partitions: one.partitions.map(mark), elected: one.elected.map(mark) }))
 }
 
-/** Takes from the sightings all that shows these brokers' logs to be without records, since a run may have filled them. */
+/**
+ * Weakens the sightings of brokers that may have run unwatched. None of them shows any more that a log has no record.
+ * That of a stopped broker still warns against its start. That of a running broker becomes a doubt, since its log can be
+ * read and judged again.
+ */
 export function withSightingsOutdated(
   seen: readonly BrokerSeenEmpty[],
-  mayHaveRun: (broker: number) => boolean,
+  brokers: readonly { readonly broker: number; readonly isUp: boolean }[],
 ): BrokerSeenEmpty[] {
+  const isUp = new Map(brokers.map((one) => [one.broker, one.isUp]))
   return seen.map((one) => {
-    const outdated = (log: SeenEmptyPartition): SeenEmptyPartition => ({
-      ...log,
-      held: log.held.filter(({ broker, logEndOffset }) => logEndOffset > 0 || !mayHaveRun(broker)),
-      ...(mayHaveRun(one.broker) && { isOutdated: true }),
-    })
+    const outdated = (log: SeenEmptyPartition): SeenEmptyPartition => {
+      if (isUp.get(one.broker) === true) return { ...log, held: [], unsure: true, isOutdated: true }
+      const held = log.held.filter(({ broker, logEndOffset }) => logEndOffset > 0 || !isUp.has(broker))
+      return { ...log, held, ...(isUp.has(one.broker) && { isOutdated: true }) }
+    }
     return { ...one, partitions: one.partitions.map(outdated), elected: one.elected.map(outdated) }
   })
 }

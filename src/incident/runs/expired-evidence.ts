@@ -1,5 +1,5 @@
+import { sortedIds } from '../../lib/sorted-ids.js'
 import { brokerList } from '../../lib/text/wording.js'
-import type { Declaration } from '../detectors/declarations.js'
 import { withSightingsOutdated } from '../detectors/seen-empty.js'
 import type { IncidentEvent } from '../state/event.js'
 import { changedNodes } from '../state/node-records.js'
@@ -7,33 +7,26 @@ import type { Incident } from '../state/progress.js'
 import { downgradeDiskLogs } from '../updates/outdated-reads.js'
 
 /**
- * Ends the evidence about these brokers (see expiry.ts), so that the steps ask about their disks and read them again.
- * What only warns is kept: the offsets that a log was seen with are still to be saved, and within an incident, a disk
- * that was declared lost still explains short logs.
+ * Ends expired evidence (see expiry.ts), so that the steps ask about those disks and read them again. The offsets that a
+ * log was seen with are kept, because they may still have to be saved.
  */
 export function withoutExpiredEvidence(
   { remembered, progress }: Incident,
-  { expiries, at }: IncidentEvent & { readonly type: 'evidenceExpired' },
+  { disksOf, sightingsOf, at }: IncidentEvent & { readonly type: 'evidenceExpired' },
 ): Incident {
-  const causes = new Map(expiries.map(({ broker, cause }) => [broker, cause]))
-  const isExpired = (broker: number): boolean => causes.has(broker)
+  const isExpired = (broker: number): boolean => disksOf.includes(broker)
   const isCurrent = ({ broker }: { readonly broker: number }): boolean => !isExpired(broker)
-  const ended = (fact: Declaration): Declaration | [] => {
-    if (isCurrent(fact)) return fact
-    const { contradiction: _, ...uncontested } = fact
-    return causes.get(fact.broker) === 'mayHaveRun' && fact.by === 'operator' ? { ...uncontested, phase: 'past' } : []
-  }
   const unavailable = [
     ...progress.brokers.flatMap(({ id, state }) => (state === 'up' ? [] : id)),
     ...progress.failedDirs.map(({ broker }) => broker),
   ].filter(isExpired)
-  const named = [...new Set(unavailable)].sort((a, b) => a - b)
+  const named = sortedIds(unavailable)
   const text = `What was read or declared about the disks of ${brokerList(named)} is outdated, and no longer counts.`
   return {
     remembered: {
       ...remembered,
-      seenEmpty: withSightingsOutdated(remembered.seenEmpty, isExpired),
-      ...(remembered.declarations && { declarations: remembered.declarations.flatMap(ended) }),
+      seenEmpty: withSightingsOutdated(remembered.seenEmpty, sightingsOf),
+      ...(remembered.declarations && { declarations: remembered.declarations.filter(isCurrent) }),
     },
     progress: {
       ...progress,

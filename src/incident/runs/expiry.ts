@@ -4,9 +4,11 @@ import {
   isZookeeperBlackout,
   type PartitionState,
 } from '../../kafka/cluster/snapshot.js'
+import { sortedIds } from '../../lib/sorted-ids.js'
+import type { BrokerSeenEmpty } from '../detectors/seen-empty.js'
 import { brokerDisksLookup } from '../disks/disks.js'
 import { isOpen, RECENT_MS, showsNewOutage } from '../outcome/lifecycle.js'
-import type { Expiry } from '../state/event.js'
+import type { Expired } from '../state/event.js'
 import { type Leadership, leadershipLookup, partitionsLackingReplicas } from '../state/last-seen.js'
 import { brokerAskedToStart, type Incident } from '../state/progress.js'
 
@@ -21,8 +23,13 @@ export interface Watched {
   readonly isAfterGap: boolean
 }
 
+interface Evidence {
+  readonly broker: number
+  readonly at: Date
+}
+
 /**
- * The brokers whose evidence ends with this snapshot.
+ * The evidence that ends with this snapshot.
  *
  * Evidence ends with its incident, and after `RECENT_MS`, since disks are also exchanged under a broker that does not
  * run. Until then it holds only by one of these proofs:
@@ -34,36 +41,39 @@ export interface Watched {
  * epoch 12. Broker 3 may have led in between, and hold records that no one else has, so its disk is unread again.
  * @param isLive false if the snapshot has no current metadata, so that leaders cannot be compared
  */
-export function expiriesAt(incident: Incident, snapshot: ClusterSnapshot, watched: Watched, isLive: boolean): Expiry[] {
-  const { progress } = incident
+export function expiredAt(incident: Incident, snapshot: ClusterSnapshot, watched: Watched, isLive: boolean): Expired {
+  const { remembered, progress } = incident
   const isNewIncident = progress.finishedAt !== null && showsNewOutage(snapshot, progress)
-  const isTooOld = (at: Date): boolean => isOpen(progress) && watched.since.getTime() - at.getTime() >= RECENT_MS
   let unaccounted: ReadonlySet<number> | undefined
-  return [...oldestEvidenceByBroker(incident)].flatMap(([broker, at]): Expiry | [] => {
-    if (hasOnlyStrandedLogs(incident, snapshot, broker)) return []
-    if (isNewIncident || isTooOld(at)) return { broker, cause: 'anotherIncident' }
-    if (!isLive || (at >= watched.since && !watched.isAfterGap)) return []
-    const byControllers = hasRunByControllers(incident, snapshot, broker, at, watched)
+  const hasExpired = ({ broker, at }: Evidence): boolean => {
+    if (isNewIncident || (isOpen(progress) && watched.since.getTime() - at.getTime() >= RECENT_MS)) return true
+    if (!isLive || (at >= watched.since && !watched.isAfterGap)) return false
     unaccounted ??= brokersOfUnaccountedPartitions(incident, snapshot, watched)
-    return (byControllers ?? unaccounted.has(broker)) ? { broker, cause: 'mayHaveRun' } : []
-  })
+    return hasRunByControllers(incident, snapshot, { broker, at }, watched) ?? unaccounted.has(broker)
+  }
+  const brokersOf = (evidence: readonly Evidence[]): number[] =>
+    sortedIds(evidence.filter(hasExpired).map(({ broker }) => broker))
+  const ofDisks = [
+    ...(remembered.declarations ?? []),
+    ...progress.disks.flatMap(({ broker, readAt }) => (readAt === undefined ? [] : { broker, at: readAt })),
+    ...(progress.looks ?? []),
+  ]
+  return {
+    disksOf: brokersOf(ofDisks).filter((broker) => !hasOnlyStrandedLogs(incident, snapshot, broker)),
+    sightingsOf: brokersOf(remembered.seenEmpty.flatMap(evidenceInSightings)).map((broker) => ({
+      broker,
+      isUp: snapshot.brokers.some(({ id, state }) => id === broker && state === 'up'),
+    })),
+  }
 }
 
-function oldestEvidenceByBroker({ remembered, progress }: Incident): Map<number, Date> {
-  const oldest = new Map<number, Date>()
-  const note = (broker: number, at: Date): void => {
-    if (at <= (oldest.get(broker) ?? at)) oldest.set(broker, at)
-  }
-  for (const { broker, at, phase } of remembered.declarations ?? []) if (phase !== 'past') note(broker, at)
-  for (const { broker, readAt } of progress.disks) if (readAt !== undefined) note(broker, readAt)
-  for (const { broker, at } of progress.looks ?? []) note(broker, at)
-  for (const { broker, seenAt, partitions, elected } of remembered.seenEmpty) {
-    for (const { isOutdated, held } of [...partitions, ...elected]) {
-      if (!isOutdated) note(broker, seenAt)
-      for (const other of held) if (other.logEndOffset === 0) note(other.broker, seenAt)
-    }
-  }
-  return oldest
+/** A sighting is about its own broker, and about each other replica that was empty at the time. */
+function evidenceInSightings({ broker, seenAt: at, partitions, elected }: BrokerSeenEmpty): Evidence[] {
+  const brokers = [...partitions, ...elected].flatMap(({ isOutdated, held }) => [
+    ...(isOutdated ? [] : [broker]),
+    ...held.flatMap((other) => (other.logEndOffset === 0 ? other.broker : [])),
+  ])
+  return sortedIds(brokers).map((id) => ({ broker: id, at }))
 }
 
 /**
@@ -85,8 +95,7 @@ function hasOnlyStrandedLogs(incident: Incident, snapshot: ClusterSnapshot, brok
 function hasRunByControllers(
   { progress }: Incident,
   { controllers, brokers }: ClusterSnapshot,
-  broker: number,
-  at: Date,
+  { broker, at }: Evidence,
   { isAfterGap }: Watched,
 ): boolean | null {
   const epoch = controllers?.history?.brokers.get(broker)?.epoch
@@ -99,7 +108,7 @@ function hasRunByControllers(
 
 /** The brokers with a replica of a partition whose leaders since the last reading are not accounted for. */
 function brokersOfUnaccountedPartitions(incident: Incident, snapshot: ClusterSnapshot, watched: Watched): Set<number> {
-  const leadershipOf = leadershipLookup(incident.progress.lastSeen)
+  const leadershipOf = leadershipLookup(incident.progress)
   const leaving = brokersKnownToLeave(incident)
   const brokers = new Set<number>()
   for (const state of partitionsLackingReplicas(snapshot)) {

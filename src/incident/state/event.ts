@@ -106,10 +106,12 @@ export type FactEvent =
   /** `path` is that of the election report that the mounted disk was compared with. */
   | { readonly type: 'logsSaved'; readonly broker: number; readonly path: string; readonly saved: readonly SavedLog[] }
 
-/** A broker whose evidence no longer counts, because it `mayHaveRun` since, or because it is of `anotherIncident`. */
-export interface Expiry {
-  readonly broker: number
-  readonly cause: 'mayHaveRun' | 'anotherIncident'
+/** The evidence that no longer counts. See runs/expiry.ts. */
+export interface Expired {
+  /** The brokers whose disk readings, declarations and consents end. */
+  readonly disksOf: readonly number[]
+  /** The brokers whose logs may no longer be as empty as they were seen. */
+  readonly sightingsOf: readonly { readonly broker: number; readonly isUp: boolean }[]
 }
 
 /**
@@ -123,7 +125,7 @@ export type IncidentEvent = { readonly at: Date } & (
       /** The addresses at which the cluster was reached. */
       readonly servers: readonly string[]
     }
-  | { readonly type: 'evidenceExpired'; readonly expiries: readonly Expiry[] }
+  | ({ readonly type: 'evidenceExpired' } & Expired)
   /** Another machine's incident state for the same cluster. */
   | { readonly type: 'imported'; readonly incident: Required<Incident> }
   | ({ readonly type: 'directoriesRead' } & DirectoriesRead)

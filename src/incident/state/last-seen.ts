@@ -49,22 +49,35 @@ export function lastSeenIn(snapshot: ClusterSnapshot, before: LastSeen | undefin
   const topics = [...Map.groupBy(partitionsLackingReplicas(snapshot), ({ topic }) => topic)].map(([topic, states]) => ({
     topic,
     topicId: states[0]?.topicId ?? null,
-    partitions: states.map(({ partition, leaderEpoch, leader, isr }) =>
-      leader === null ? [partition, leaderEpoch] : [partition, leaderEpoch, ...isr],
-    ),
+    partitions: states.map((state) => [state.partition, state.leaderEpoch, ...servingIn(state)]),
   }))
   const isSame = before !== undefined && JSON.stringify([before.runs, before.topics]) === JSON.stringify([runs, topics])
   return isSame ? before : { at, runs, topics }
 }
 
-/** Builds a lookup of each partition's last known leadership. Of one that is not listed, only its creation is known. */
-export function leadershipLookup(seen: LastSeen | undefined): (state: PartitionState) => Leadership {
+interface SeenPartitions {
+  readonly lastSeen?: LastSeen
+  readonly partitions: readonly { readonly state: PartitionState | null }[]
+}
+
+/**
+ * Builds a lookup of each partition's last known leadership. If `lastSeen` lacks the partition, its state among the
+ * watched ones counts, and failing that its creation.
+ */
+export function leadershipLookup({ lastSeen, partitions }: SeenPartitions): (state: PartitionState) => Leadership {
   const known = new PartitionMap<Leadership & Pick<PartitionState, 'topicId'>>()
-  for (const { topic, topicId, partitions } of seen?.topics ?? [])
+  for (const { state } of partitions)
+    if (state !== null)
+      known.set(state, { topicId: state.topicId, leaderEpoch: state.leaderEpoch, serving: servingIn(state) })
+  for (const { topic, topicId, partitions } of lastSeen?.topics ?? [])
     for (const [partition = 0, leaderEpoch = 0, ...serving] of partitions)
       known.set({ topic, partition }, { topicId, leaderEpoch, serving })
   return (state) => {
     const last = known.get(state)
     return last !== undefined && sameTopic(last, state.topicId) ? last : { leaderEpoch: 0, serving: state.replicas }
   }
+}
+
+function servingIn({ leader, isr }: PartitionState): readonly number[] {
+  return leader === null ? [] : isr
 }

@@ -23,7 +23,7 @@ export interface DriveSession<R extends AssessedCluster> extends HostCommandSett
   readonly timeLimitMs?: number | undefined
   /** The shortest pause between two readings of the cluster while the driver waits. */
   readonly pollMs: number
-  /** Is told when the driver has waited for a person, and so has not followed the cluster. */
+  /** Takes note of each wait for a person, during which the driver does not follow the cluster. */
   readonly watch?: Pick<Watch, 'noteGap'> | undefined
   read(): Promise<R>
   /**

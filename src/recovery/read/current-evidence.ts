@@ -1,5 +1,5 @@
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
-import { expiriesAt, type Watched } from '../../incident/runs/expiry.js'
+import { expiredAt, type Watched } from '../../incident/runs/expiry.js'
 import type { IncidentEvent } from '../../incident/state/event.js'
 import type { Incident } from '../../incident/state/progress.js'
 import { update } from '../../incident/update.js'
@@ -36,9 +36,9 @@ export async function withCurrentEvidence(
   snapshot: ClusterSnapshot,
   isLive: boolean,
 ): Promise<Incident> {
-  const expiries = expiriesAt(incident, snapshot, watch.noteReading(snapshot.readAt, isLive), isLive)
-  if (expiries.length === 0) return incident
-  const event: IncidentEvent = { type: 'evidenceExpired', expiries, at: snapshot.readAt }
+  const expired = expiredAt(incident, snapshot, watch.noteReading(snapshot.readAt, isLive), isLive)
+  if (expired.disksOf.length + expired.sightingsOf.length === 0) return incident
+  const event: IncidentEvent = { type: 'evidenceExpired', ...expired, at: snapshot.readAt }
   return record(stores, snapshot.clusterId, event).catch(() => {
     watch.noteGap()
     return update(incident, event)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type Declaration, groupBrokersByDeclaration } from '../../../src/incident/detectors/declarations.js'
+import type { Declaration } from '../../../src/incident/detectors/declarations.js'
 import {
   type DirectoryWithRecords,
   directoriesWithRecords,
@@ -228,12 +228,12 @@ describe('what is remembered', () => {
     expect(found([led(0, { isr: [1, 2] })], [], seen)).toEqual(DOUBT)
   })
 
-  it('as unsure stands however many leaderships later, until the log has something older', () => {
+  it('as unsure stands however many leaderships later, and only records of the first epochs clear a log', () => {
     const seen = [remembered(2, { unsure: true, leaderEpoch: 3 })]
     const later = (epoch: number) => led(0, { isr: [1, 2], leaderEpoch: 9, epochs: [[epoch, 0]] })
     expect(found([later(3)], [], seen)).toEqual(DOUBT)
-    expect(found([later(2)], [], seen)).toEqual(WELL)
-    expect(found([later(3)])).toEqual(WELL)
+    expect(found([later(1)], [], seen)).toEqual(WELL)
+    expect(found([later(3)])).toEqual(DOUBT)
   })
 
   it('as unsure is looked at again like any other', () => {
@@ -251,13 +251,13 @@ describe('which logs are read', () => {
     ).toEqual([state])
   })
 
-  it('reads on where a log begins with the present leadership, and where a leader that is alone was not read', () => {
+  it('reads on where a log begins in a late epoch, and where a leader that is alone was not read', () => {
     const isRead = (start: Parameters<typeof needsAllLogsRead>[1], of: PartitionState = state) =>
       needsAllLogsRead(of, start)
     expect(isRead({ offset: 0, epoch: 4 })).toBe(true)
     expect(isRead({ offset: 0, epoch: null })).toBe(true)
     expect(isRead({ offset: 0, epoch: 3 })).toBe(true)
-    expect(isRead({ offset: 0, epoch: 3 }, { ...state, leaderEpoch: 6 })).toBe(false)
+    expect(isRead({ offset: 0, epoch: 3 }, { ...state, leaderEpoch: 600 })).toBe(true)
     expect(isRead({ offset: 0, epoch: 1 })).toBe(false)
     expect(isRead({ offset: 9, epoch: 4 })).toBe(false)
     expect(isRead(undefined)).toBe(false)

@@ -70,7 +70,10 @@ export async function declarationOf(
   const disks = isRefilled ? 'emptied' : answer
   const isDedicated = isController(assessment, broker)
   const listed = snapshot.brokers.find(({ id }) => id === broker)?.state
-  const state = listed ?? (isDedicated || snapshot.nodes?.some(({ id }) => id === broker) ? 'down' : undefined)
+  const known = brokerDisksLookup(incident)(broker)
+  // A dead broker without replicas leaves the metadata, although the steps may still ask for its disk.
+  const isUnlisted = isDedicated || known.pending.length > 0 || snapshot.nodes?.some(({ id }) => id === broker)
+  const state = listed ?? (isUnlisted ? 'down' : undefined)
   if (state === undefined) {
     const ids = snapshot.brokers.map(({ id }) => id).join(', ')
     const controllers = votersOf(assessment).filter((id) => isController(assessment, id))
@@ -79,7 +82,6 @@ export async function declarationOf(
   }
   if (isDedicated && followsQuorum(broker, snapshot))
     throw new RefusedError('contradicted', `controller ${broker} runs and has the metadata; nothing was recorded`)
-  const known = brokerDisksLookup(incident)(broker)
   const questions = asked.filter(
     (step) => step.kind === 'declare' && step.broker === broker && !isPartOfLogCopy(step.action),
   )
