@@ -17,6 +17,7 @@ import type { ShownLoss } from '../lib/text/wording.js'
 import { type Assessment, assessing } from './assessment.js'
 import { offsetRangesToSave } from './steps/save-rules.js'
 import { STEP_RISK_CODES, type Step, type StepEffect, type StepRiskCode } from './steps/step.js'
+import { mayKillNode } from './steps/step-queries.js'
 
 // A dry run adds up what the forecast steps do to the records, without performing any. The ledger is the incident's
 // list of the offsets that were truncated, saved or given up. An offset is truncated if a log loses it, and lost if it
@@ -74,7 +75,7 @@ export interface ForecastStep {
   /** Sorted with the worst first. */
   readonly effects: readonly PartitionEffect[]
   readonly totals: Totals
-  /** The step's risk codes, plus those that its effects will require once the logs are known. */
+  /** The step's risk codes, plus those that its effects will require once the logs are known, and any possible kill. */
   readonly risks: readonly StepRiskCode[]
   /** The offsets that a `produce` step replays. Empty for other steps. */
   readonly replays: readonly (TopicPartition & { readonly offsets: number })[]
@@ -118,7 +119,9 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
     effects.sort(worstFirst)
     const totals = totalsOf([{ step, effects }])
     const isImplied = (code: StepRiskCode): boolean =>
-      code === 'committedLoss' && effects.some((one) => one.risksCommitted)
+      code === 'killHung'
+        ? mayKillNode(step.action)
+        : code === 'committedLoss' && effects.some((one) => one.risksCommitted)
     const risks = STEP_RISK_CODES.filter((code) => step.accept.includes(code) || isImplied(code))
     const replays =
       step.kind === 'produce'

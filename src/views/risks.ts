@@ -2,7 +2,7 @@ import type { Assessment } from '../assessment/assessment.js'
 import type { ForecastStep } from '../assessment/dry-run.js'
 import { damagedCopiesText, formerVotersText } from '../assessment/steps/quorum-text.js'
 import { unsavedText } from '../assessment/steps/start-text.js'
-import type { StepRiskCode } from '../assessment/steps/step.js'
+import { KILL_AFTER_SECONDS, type StepRiskCode } from '../assessment/steps/step.js'
 import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { isInternal, lossEffects } from '../kafka/cluster/system-topics.js'
 import { ACCEPTABLE_CODES } from '../kafka/replication/planning-context.js'
@@ -35,7 +35,7 @@ export const RISKS: Readonly<Record<StepRiskCode, string>> = {
     'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
   supervised: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
   untestedStrimzi: UNTESTED_STRIMZI_TEXT,
-  killHung: 'The hung process may have to be killed. Its next start then checks its logs, which can take long.',
+  killHung: `The process has to be killed if it has not stopped after ${KILL_AFTER_SECONDS} s. Its next start then checks its logs, which can take long.`,
   wiped: 'The program stops reporting the wiped records.',
   unprovenRemedy: 'The disks do not prove that this remedy is right.',
   destructiveStart: 'Unless you have remedied its disks or saved their records, this start can destroy records.',

@@ -29,7 +29,7 @@ import type { World } from './world.js'
 export function assessedEvidence(world: World, partition: Partition, evidence: PartitionEvidence): PartitionEvidence {
   const consumed = rangesShownOnlyByCommits(findPartition(world.incident.progress.partitions, partition.state))
   const standing = withStanding(world, partition, evidence)
-  const ranked = withUnknownLosses(partition, withCommittedEarlier(partition, standing, consumed))
+  const ranked = withUnknownLosses(world, partition, withCommittedEarlier(partition, standing, consumed))
   const elsewhere = rangesElsewhere(world, partition, evidence).concat(consumed)
   if (elsewhere.length > 0) return { ...ranked, elsewhere }
   // An empty only replica seems unwritten only if its loss is not in doubt, since no other log can confirm that.
@@ -39,11 +39,11 @@ export function assessedEvidence(world: World, partition: Partition, evidence: P
 }
 
 /** Lists, for each replica that could be elected, the replicas that may then lose records which no one has read. */
-function withUnknownLosses(partition: Partition, evidence: PartitionEvidence): PartitionEvidence {
+function withUnknownLosses(world: World, partition: Partition, evidence: PartitionEvidence): PartitionEvidence {
   const unknownOn = partition.replicas.flatMap((candidate) => {
     const { access, broker: leader, log } = candidate
     if (access !== 'live' || partition.state.leader !== null) return []
-    const unknown = brokersWithUnknownLoss(partition, candidate)
+    const unknown = brokersWithUnknownLoss(world, partition, candidate)
     const replicas = sharedLosses(unknown.map((broker) => unknownLossOn(partition, broker, log)))
     const shown = unknownLossesOf({ evidence, designatedLeader: leader })
     return sameList(replicas, shown, (a, b) => a.broker === b.broker && a.cause === b.cause) ? [] : { leader, replicas }

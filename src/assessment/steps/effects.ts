@@ -107,7 +107,7 @@ function effectOfNewLeader(world: World, before: Partition, leader: Replica | nu
   const lacked = heldLogsOf(before.replicas).flatMap((held) =>
     log === null || held === log ? [] : rangesLackedBy(log, held),
   )
-  const effect = effectOn(before, lacked, brokersWithUnknownLoss(before, leader), leader?.broker ?? null)
+  const effect = effectOn(before, lacked, brokersWithUnknownLoss(world, before, leader), leader?.broker ?? null)
   const hadRecords = lacked.length > 0 || (leader?.isSuspect === true && !seemsUnwritten(before))
   return log !== null && isEmptyLog(log) && hadRecords ? beginningEmpty(world, before, effect) : effect
 }

@@ -32,10 +32,9 @@ export function stopNodesForQuorum(
   return nodes.flatMap((node) => {
     const { action, ...hold } = holdOf(world, node.id)
     if (!isRunning(node) || action.kind !== 'stop' || world.settled.has(restartHoldId(node.id))) return []
-    const kill =
-      node.process === 'controller' ? '' : ' Without a quorum a broker cannot finish its shutdown, so it may be killed.'
+    const delay = node.process === 'controller' ? '' : ' Without a quorum, a broker cannot finish its shutdown.'
     const outage = node.process === 'serving' ? outageWithoutQuorum(world, node.id) : action.outage
-    return { ...hold, action: { ...action, outage, quorumReason: reasonOf(node) + kill } }
+    return { ...hold, action: { ...action, outage, quorumReason: reasonOf(node) + delay } }
   })
 }
 

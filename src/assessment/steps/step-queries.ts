@@ -23,6 +23,14 @@ export function holdsRestartingNode(
   return action.kind === 'stop' && action.cause === 'restarts'
 }
 
+/**
+ * Whether the step kills its node if that has not stopped after `KILL_AFTER_SECONDS`. A node that hangs cannot finish its
+ * shutdown, and neither can a broker without a quorum.
+ */
+export function mayKillNode(action: Action): boolean {
+  return action.kind === 'stop' && (action.hang ?? action.quorumReason) !== undefined
+}
+
 /** Whether the step guards against a loss for which there is no evidence yet. Skipping it shortens the outage. */
 export function isPrecaution(action: Action): boolean {
   return action.kind === 'declare' ? action.isEarly === true : action.kind === 'stop' && action.cause === 'unflushed'

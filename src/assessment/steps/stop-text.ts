@@ -3,17 +3,19 @@ import { brokerList, offsetsText } from '../../lib/text/wording.js'
 import { KILL_AFTER_SECONDS } from './step.js'
 import { type ActionOf, nodeText, type Words } from './words.js'
 
+const KILL_TEXT = `If SIGTERM has not stopped it after ${KILL_AFTER_SECONDS} s, it has to be killed with SIGKILL.`
+
 /**
  * The title and the reason of a step that stops a node. `names` is the text for the step's partitions. To hold a node
  * is to stop it so that its supervisor, such as systemd, cannot start it again.
  */
 export function stopWords(action: ActionOf<'stop'>, names: string): Words {
   const { broker, cause, endangered, restarts, hang, awaitsQuorum, hasFailedAgain, quorumReason } = action
-  if (quorumReason !== undefined) return { title: `Stop node ${broker}.`, reason: quorumReason }
+  if (quorumReason !== undefined) return { title: `Stop node ${broker}.`, reason: `${quorumReason} ${KILL_TEXT}` }
   if (hang !== undefined) {
     return {
       title: `Stop ${nodeText(action)}, because it hangs.`,
-      reason: `${hang} Its disks can be read, and a new process can start, only once it has stopped. If SIGTERM has not stopped it after ${KILL_AFTER_SECONDS} s, it needs SIGKILL.`,
+      reason: `${hang} Its disks can be read, and a new process can start, only once it has stopped. ${KILL_TEXT}`,
     }
   }
   if (awaitsQuorum) {

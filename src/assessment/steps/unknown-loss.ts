@@ -1,8 +1,10 @@
+import { isRefutedByOwnStop } from '../../incident/losses/own-stops.js'
 import type { ReplicaLog, UnknownLoss, UnknownLossCause } from '../../kafka/cluster/replica-log.js'
 import { hasRole, lastLeader } from '../../kafka/cluster/snapshot.js'
 import { lacksEpochs } from '../../kafka/replication/loss.js'
 import { hasAllCommitted, mayBeAheadOfLeader } from '../../kafka/replication/role-trust.js'
 import { type Partition, type Replica, replicaOnBroker } from './partition.js'
+import type { World } from './world.js'
 
 /**
  * The brokers whose loss is unknown if an offline partition gets this leader, because their logs may hold, or have
@@ -12,7 +14,7 @@ import { type Partition, type Replica, replicaOnBroker } from './partition.js'
  * - It is the new leader. It counts if its log was emptied or has shrunk (`isSuspect`), or may not be the log that it
  *   had before the outage (`mayBeAnotherLog`). An unread leader counts too, unless it is the only replica.
  * - Any other replica counts if it may be ahead of the leader and its final log was not read, or if missing leader
- *   epochs prevent a comparison of the two logs.
+ *   epochs prevent a comparison of the two logs. It does not if this program has stopped a leader whose log had all of it.
  *
  * Example: broker 2 stopped cleanly, and is elected from the ELR. Brokers 1 and 3 are down and unread. Broker 1 led
  * last, and may have records that it never replicated, so it counts. Broker 3 had left the ISR long before, and does
@@ -21,7 +23,11 @@ import { type Partition, type Replica, replicaOnBroker } from './partition.js'
  * A log need not be readable now. `held` is the log that a replica was last seen with, and `log` the one that it would
  * lead with. If a step has read the log of broker 1 and then stopped that broker, its loss is still known.
  */
-export function brokersWithUnknownLoss({ state, replicas }: Partition, leader: Replica | null): number[] {
+export function brokersWithUnknownLoss(
+  { incident }: World,
+  { state, replicas }: Partition,
+  leader: Replica | null,
+): number[] {
   const log = leader?.log ?? null
   const last = lastLeader(state)
   // A new leader that was killed may have lost unflushed records, and any other replica may still have those.
@@ -47,8 +53,22 @@ export function brokersWithUnknownLoss({ state, replicas }: Partition, leader: R
       ? !isWhole(replica) &&
         (replica.isSuspect || replica.mayBeAnotherLog || (replica.log === null && replicas.length > 1))
       : (mayBeAhead(replica) && isUnread(replica)) || lacksEpochs(log, replica.held)
+  const isAsItStopped = (broker: number): boolean =>
+    replicas.some(
+      (one) => one.broker === broker && one.tear === null && !one.isSuspect && !one.mayBeAnotherLog && !isUnread(one),
+    )
+  const isRefuted = (replica: Replica): boolean =>
+    replica !== leader &&
+    isRefutedByOwnStop(
+      { broker: replica.broker, cause: causeOf(replica, log) },
+      state,
+      incident.progress,
+      isAsItStopped,
+    )
   return replicas
-    .filter((replica) => (replica.tear === null ? isUnknown(replica) : replica.tear === 'unknownLoss'))
+    .filter((replica) =>
+      replica.tear === null ? isUnknown(replica) && !isRefuted(replica) : replica.tear === 'unknownLoss',
+    )
     .map(({ broker }) => broker)
 }
 

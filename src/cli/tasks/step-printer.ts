@@ -373,9 +373,9 @@ export class StepPrinter {
   #result(isDone: boolean, text: string): void {
     const shown = this.#shown
     if (!isDone) this.#tell(text)
-    // Only the cluster shows whether a start has worked. A stop may have needed a kill.
+    // Only the cluster shows whether a start has worked.
     else if (shown?.runsCommand === true) {
-      if (this.options.all === true || shown.step.accept.includes('killHung')) this.#tell(text)
+      if (this.options.all === true) this.#tell(text)
     } else if (this.options.isCompact !== true) this.#line(text)
     if (shown !== null) Object.assign(shown, { runsCommand: false, isUnderWay: true })
   }

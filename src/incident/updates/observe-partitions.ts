@@ -21,16 +21,33 @@ import { withWipedPartitions } from '../detectors/remembered.js'
 import { withLossesMarkedReported } from '../detectors/seen-empty.js'
 import { partitionAtEpoch, type WipedPartition } from '../detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from '../detectors/unread-disks.js'
+import { isRefutedByOwnStop } from '../losses/own-stops.js'
 import { brokersWithHarmlessDamage, brokersWithHarmlessTears } from '../losses/torn-logs.js'
 import { totalLossOf, unseenWipe } from '../losses/total-losses.js'
 import { leaderShortenedByCommits, passedOver } from '../losses/unknown-losses.js'
 import { leaderThatLostItsTail, unwitnessedBrokerOf, withUnwitnessedLogsDoubted } from '../losses/unwitnessed-logs.js'
 import { type Knowledge, knowledgeOf } from '../origin/disk-knowledge.js'
+import { hasLostItsLog } from '../origin/log-origin.js'
 import { isEmptiedLogHarmless } from '../origin/nothing-to-wipe.js'
 import { newlyWatched } from '../state/change-watched.js'
-import { type Incident, isExact, type SeenLog, type WatchedPartition } from '../state/progress.js'
+import {
+  type Incident,
+  isExact,
+  isWholeLog,
+  type Progress,
+  type RecordedLoss,
+  type SeenLog,
+  type WatchedPartition,
+} from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
-import { brokersUnknownIn, isOfLog, lossesLeftBy, lossListOf, withUnknownLossOn } from '../state/unknown-loss-list.js'
+import {
+  brokersUnknownIn,
+  isOfLog,
+  isUnknownOn,
+  lossesLeftBy,
+  lossListOf,
+  withUnknownLossOn,
+} from '../state/unknown-loss-list.js'
 import { type LedAgain, withLedAgain } from './led-again.js'
 import { isGivenUp, withLogs } from './observe-logs.js'
 import { rangesOfAbandonedReplacedLogs, withoutRemovedReplacedLogs } from './replaced-logs.js'
@@ -93,7 +110,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     const read = withoutVerdicts(
       withoutRemovedReplacedLogs(withLogs(noted, state, evidence, knowledge), reading, knowledge),
     )
-    const unknownLosses = unknownLossesNow(read, kept, state, reading, knowledge)
+    const unknownLosses = unknownLossesNow(read, kept, state, reading, knowledge, progress)
     const writtenOff = writtenOffIn(kept, state, knowledge)
     const lost = totalLossOf(kept, state, evidence, knowledge, reading.snapshot.readAt)
     // Most partitions have none of these, and need no second copy.
@@ -171,8 +188,8 @@ function hasJustFailed({ state: before }: WatchedPartition, state: PartitionStat
 }
 
 /**
- * Updates the causes of the unknown losses, and drops those where a torn or damaged log has cost no record. `before`
- * lacks the reading's logs.
+ * Updates the causes of the unknown losses, and drops those where a torn or damaged log has cost no record, or that a stop
+ * by this program refutes. `before` lacks the reading's logs.
  */
 function unknownLossesNow(
   watched: WatchedPartition,
@@ -180,6 +197,7 @@ function unknownLossesNow(
   state: PartitionState,
   { logs, snapshot }: Reading,
   { origins }: Knowledge,
+  progress: Progress,
 ): WatchedPartition['unknownLosses'] {
   if (watched.unknownLosses.length === 0) return watched.unknownLosses
   const evidence = logs.get(partitionName(state))
@@ -187,11 +205,19 @@ function unknownLossesNow(
     ...brokersWithHarmlessTears(watched, state, snapshot.controllers?.history),
     ...brokersWithHarmlessDamage(before, logOfLeader(state, evidence)),
   ]
-  return lossListOf(
-    lossesLeftBy(watched, (broker) => harmless.includes(broker)).map((loss) =>
-      isOfLog(loss) ? { ...loss, cause: origins.causeOf(loss, before, state, evidence) } : loss,
-    ),
+  const losses = lossesLeftBy(watched, (broker) => harmless.includes(broker)).map((loss) =>
+    isOfLog(loss) ? { ...loss, cause: origins.causeOf(loss, before, state, evidence) } : loss,
   )
+  const outage = before.state
+  if (outage === null || state.leader === null) return lossListOf(losses)
+  const isWhole = (broker: number): boolean => {
+    const seen = before.logs.find(({ log }) => log.broker === broker)
+    if (seen === undefined || !isWholeLog(seen, outage.leaderEpoch) || isUnknownOn(watched, broker)) return false
+    return !hasLostItsLog(origins.of(broker, seen.log, outage, before))
+  }
+  const isRefuted = (loss: RecordedLoss): boolean =>
+    isOfLog(loss) && loss.broker !== state.leader && isRefutedByOwnStop(loss, outage, progress, isWhole)
+  return lossListOf(losses.filter((loss) => !isRefuted(loss)))
 }
 
 /** Removes what each reading decides afresh. Few partitions have any of it, and copying 20,000 of them takes long. */

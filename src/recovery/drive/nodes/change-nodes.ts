@@ -1,13 +1,14 @@
 import type { Assessment } from '../../../assessment/assessment.js'
+import { mayKillNode } from '../../../assessment/steps/step-queries.js'
 import { nullIfUnreadable } from '../../../hosts/files.js'
 import type { CommandResult } from '../../../hosts/run-command.js'
 import { configuredStallMs } from '../../../kafka/config/hold-time.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { awaitShutdown } from '../../wait/shutdown.js'
 import type { HostCommand, HostStep, Operator, PlannedChange, StepOutcome } from '../ports/operator.js'
-import { brokerDiskAccess, type DrivePorts } from '../ports/performing.js'
-import { stopOrKill } from './kill-hung.js'
+import { brokerDiskAccess } from '../ports/performing.js'
 import { performChange } from './perform-change.js'
+import { type StopPorts, stopNode } from './stop-node.js'
 import { type HostProbe, shutdownProbe } from './watched-command.js'
 
 const ROLES_POLL_MS = 300
@@ -38,17 +39,17 @@ export class NodeChanger {
 
   constructor(
     private readonly job: ChangeJob,
-    private readonly ports: Pick<DrivePorts, 'hosts' | 'clock'>,
+    private readonly ports: StopPorts,
     private readonly operator: Operator,
   ) {}
 
   async run(own: PlannedChange): Promise<ChangeResult> {
     const { stops = [], name, roles } = this.job.command
     try {
-      for (const stop of stops) await this.#perform('stop', stop)
+      for (const stop of stops) await this.#stop(stop)
       if (roles !== undefined && stops.length > 0) await this.#awaitExit(own.broker)
       await this.job.beforeStart()
-      await this.#performOwn(name, own)
+      await (name === 'stop' ? this.#stop(own) : this.#perform(name, own))
       if (roles === 'controller') await this.#verifyControllerOnly(own.broker)
       return { isDone: true, text: this.#text, isPending: false }
     } catch (error) {
@@ -58,14 +59,11 @@ export class NodeChanger {
     }
   }
 
-  async #performOwn(name: HostCommand['name'], own: PlannedChange): Promise<void> {
+  #stop(planned: PlannedChange): Promise<void> {
     const { step, assessment } = this.job
-    const perform = () => this.#perform(name, own)
-    const isWithoutQuorum = step?.action.kind === 'stop' && step.action.quorumReason !== undefined
-    if (!(isWithoutQuorum || step?.accept.includes('killHung')) || assessment.reading.hostsVia === undefined)
-      return perform()
-    if (await stopOrKill(this.#disks(), own.broker, this.ports, this.operator.stop, perform))
-      this.#text += ' The hung process had to be killed.'
+    const mayKill = step !== undefined && mayKillNode(step.action)
+    const runCommand = () => this.#perform('stop', planned)
+    return stopNode({ assessment, broker: planned.broker, mayKill, operator: this.operator, runCommand }, this.ports)
   }
 
   #disks() {
