@@ -8,6 +8,7 @@ import {
   faultHidesRecords,
   isRemediable,
   type StartFault,
+  startsWithoutItsData,
 } from '../../incident/state/start-faults.js'
 import { hasInspection } from '../../incident/updates/disk-reads.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
@@ -163,7 +164,17 @@ export function remedyFaults(world: World): ProposedStep[] {
   return [...world.hosts.values()].flatMap((host) => nextRemedyOf(world, host) ?? [])
 }
 
+/**
+ * The manual fix for a node whose settings name the wrong directory, or null. It precedes the question about the disks,
+ * because they look emptied and are not.
+ */
+export function restoreOfFormerDirectory(world: World, host: BrokerWithDisks): ProposedStep | null {
+  return faultsOf(world, host).some(startsWithoutItsData) ? manualFixBeforeStart(world, host) : null
+}
+
 export function nextRemedyOf(world: World, host: BrokerWithDisks): ProposedStep | null {
+  const restore = restoreOfFormerDirectory(world, host)
+  if (restore !== null) return restore
   const faults = faultsOf(world, host)
   const kinds = Map.groupBy(faults.filter(isRemediable), ({ code, accept }) =>
     accept === undefined ? '' : `${code} ${accept}`,

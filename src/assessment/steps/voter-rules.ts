@@ -26,6 +26,7 @@ import {
   nextRemedyOf,
   nodeOf,
   questionAbout,
+  restoreOfFormerDirectory,
   stoppedControllerOf,
 } from './host-rules.js'
 import { quorumObstacleStep } from './quorum-rules.js'
@@ -106,6 +107,9 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     .flatMap((host) => inspectStoppedNode(world, host) ?? [])
     .filter(({ action }) => !world.settled.has(stepKey(action)))
   if (looks.length > 0) return looks
+  // A former directory may have the best metadata log, so no voter starts and nothing is rebuilt without it.
+  const restores = isBack ? [] : stopped.flatMap((host) => restoreOfFormerDirectory(world, host) ?? [])
+  if (restores.length > 0) return restores
   // Two faults are remedied before the metadata logs are judged. An interrupted remedy or copy ('held') may have moved
   // such a log aside. And a log without meta.properties ('noMeta') names no cluster, so no rebuild can use it.
   const needsRemedyFirst = (node: NodeOnHost): boolean =>

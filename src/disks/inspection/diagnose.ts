@@ -1,5 +1,5 @@
 import { dirname, join, relative } from 'node:path'
-import type { Files } from '../../hosts/files.js'
+import type { Disks } from '../../hosts/disks.js'
 import type { Layout } from '../../hosts/layout.js'
 import {
   canDestroyRecords,
@@ -7,6 +7,7 @@ import {
   KAFKA_REACTIONS,
   type KafkaReaction,
   type StartFault,
+  startsWithoutItsData,
 } from '../../incident/state/start-faults.js'
 import { someNames } from '../../kafka/cluster/snapshot.js'
 import { count } from '../../lib/text/wording.js'
@@ -77,7 +78,7 @@ const DELETED_RECORDS_RISK = 'Records that were deleted with DeleteRecords, and 
 
 /** Runs all start checks, and writes nothing. `unusable` holds the directories that could not even be listed. */
 export async function diagnoseStart(
-  files: Files,
+  files: Disks,
   inspection: Inspection,
   expected: StartCheckContext,
   unusable: readonly UnusableDir[],
@@ -134,6 +135,12 @@ export function leftOutDirectory({ path, partitions }: LeftOutLogDir): Diagnosed
 function findingsIn(dir: LogDirFacts, facts: BrokerFacts): DiagnosedFault[] {
   const all = findingsBy(dir, facts, true)
   if (!all.some(mayBeForeignDirectory)) return all
+  // The settings name the wrong directory. Advice for its other faults, such as to format it or to move a foreign
+  // folder out, would only make the empty start succeed.
+  if (all.some(startsWithoutItsData))
+    return findingsBy(dir, facts, false)
+      .filter((one) => canDestroyRecords(one) || one.code in SETTINGS_CHECKS)
+      .concat(all.filter(({ code }) => code === 'held'))
   // The disk may belong to another broker, so only the faults that raise this doubt are reported. If one of them has a
   // remedy, the faults that would destroy records are reported too, without remedies, so that they block the start.
   // Changed settings can be the reason for the doubt, so those faults stay as well.
@@ -160,7 +167,9 @@ function findingsBy(dir: LogDirFacts, facts: BrokerFacts, hasRemedies: boolean):
  * missing, or has another node's id. Its logs then cannot be taken for this broker's replicas. A fault with an
  * automatic remedy does not count.
  */
-export function mayBeForeignDirectory({ code, isAutomatic }: Pick<StartFault, 'code' | 'isAutomatic'>): boolean {
+export function mayBeForeignDirectory(fault: StartFault): boolean {
+  const { code, isAutomatic } = fault
+  if (startsWithoutItsData(fault)) return true
   return !isAutomatic && ['otherCluster', 'otherNode', 'noMeta', 'unformatted', 'held', 'noDirectory'].includes(code)
 }
 

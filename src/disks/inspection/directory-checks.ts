@@ -6,6 +6,7 @@ import { asideName } from '../log-dir/aside-folder.js'
 import { isDamagedCheckpoint, LOG_START_CHECKPOINT } from '../log-dir/checkpoints.js'
 import { isLogFolder } from '../log-dir/entries.js'
 import { META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { nearbyLogDirsText } from '../log-dir/nearby-log-dirs.js'
 import { isDraft } from '../remedy/changes.js'
 import { type BrokerFacts, isCurrentLogWithRecords, mayRevealDeletedRecords } from './broker-facts.js'
 import {
@@ -19,6 +20,7 @@ import {
   type StartCheck,
   sameReactionInAllKafkaVariants,
 } from './check.js'
+import type { UnusedDir } from './former-dirs.js'
 import type { LogDirFacts, LogFacts } from './start-facts.js'
 
 /** Maximum paths that a risk names. */
@@ -148,7 +150,8 @@ function moveForeign(
 ): Remedy | null {
   const mayBeLog = facts.missingLogs.length > 0 && names?.some((one) => one.endsWith('.log')) === true
   // The folder may be another volume, a log directory of its own, or a renamed log, so the operator has to decide.
-  if (info.device !== dir.device || names?.includes(META_PROPERTIES) === true || mayBeLog) return null
+  const holdsData = names?.includes(META_PROPERTIES) === true || unusedDirsIn(dir, [path]).length > 0
+  if (info.device !== dir.device || holdsData || mayBeLog) return null
   const isProven = names?.length === 0 || name === 'lost+found'
   if (names !== null) return remedyAutomaticIfProven(isProven, [moveAsideChange(path)])
   // This user has no permission on the folder, as on root's lost+found. Linux then refuses a move into another parent,
@@ -168,12 +171,24 @@ function foreignFolderRisk({ foreign }: LogDirFacts, _: BrokerFacts, moved: read
   return `The move includes ${paths.slice(0, PATHS_SHOWN).join(', ')}${more}. If the broker or another program needs these files, they are missing afterwards.`
 }
 
-function foreignFolderAdvice({ foreign }: LogDirFacts, { missingLogs: [missing] }: BrokerFacts): string {
+function unusedDirsIn({ unusedDirs }: LogDirFacts, folders: readonly string[]): UnusedDir[] {
+  return unusedDirs.filter(({ path }) => folders.some((folder) => `${path}/`.startsWith(`${folder}/`)))
+}
+
+function foreignFolderAdvice(
+  dir: LogDirFacts,
+  { missingLogs: [missing] }: BrokerFacts,
+  paths: readonly string[],
+): string {
+  const { foreign } = dir
+  const unused = unusedDirsIn(dir, paths)
+  if (unused.length > 0)
+    return `Kafka's data lies in ${nearbyLogDirsText(unused)}. If log.dirs or metadata.log.dir should name that, correct the setting. Otherwise move the folder out of the log directory, and keep it.`
   if (foreign.every(({ names }) => names === null))
     return 'This user may not read or move it. Remove it with rmdir, which succeeds only if it is empty, or run this again with a host prefix that leads to root.'
   return missing === undefined
     ? 'Move it out of the log directory, to a file system that lasts. If it is a log or metadata directory of its own, change the setting that names it too.'
-    : `No directory has the log of ${missing}. If this folder is that log, rename it back. Otherwise move it out of the log directory.`
+    : `No directory has the log of ${missing}. If this folder is that log, rename it back. Otherwise move it out of the log directory, and keep it.`
 }
 
 /**

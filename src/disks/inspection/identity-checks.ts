@@ -22,6 +22,7 @@ import {
   sameReactionInAllKafkaVariants,
 } from './check.js'
 import { lostIdentityAdvice } from './lost-identity.js'
+import { mayKnowTopics } from './metadata-log.js'
 import type { LogDirFacts, LogFacts } from './start-facts.js'
 
 const NEW_ID =
@@ -189,13 +190,15 @@ function otherClusterAdvice(facts: BrokerFacts): string {
 }
 
 /**
- * Whether all known directories were read, and have no partition's log and no metadata log that knows a topic. Such a
- * metadata log may be the other cluster's last copy. A damaged one counts too, since any topic may lie behind the
- * damage.
+ * Whether all known directories were read, and have no partition's log, no metadata log that may know a topic, and no
+ * other folder with contents. Such a metadata log may be the other cluster's last copy.
  */
 function hasNothingToLose(facts: BrokerFacts): boolean {
-  const isEmpty = ({ logs, metadata }: LogDirFacts): boolean =>
-    logs.length === 0 && (metadata === null || (metadata.damage === null && metadata.topics?.size === 0))
+  const isEmpty = ({ logs, metadata, foreign, unusedDirs }: LogDirFacts): boolean =>
+    logs.length === 0 &&
+    !mayKnowTopics(metadata) &&
+    foreign.every(({ name, names }) => names?.length === 0 || (name === 'lost+found' && names === null)) &&
+    unusedDirs.every(({ place }) => place !== 'inside')
   return !hasUnreadDir(facts) && facts.dirs.every(isEmpty)
 }
 

@@ -88,6 +88,11 @@ export function intactEndOf({ damage, end }: Pick<MetadataLog, 'damage' | 'end'>
   return end ?? (damage === null ? null : { epoch: 0, offset: 0 })
 }
 
+/** False only if the log is missing, or is proven to know no topic. Any topic may lie behind damage. */
+export function mayKnowTopics(log: MetadataLog | null): boolean {
+  return log !== null && intactEndOf(log) !== null && (log.damage !== null || log.topics?.size !== 0)
+}
+
 export function segmentNameAt(offset: number): string {
   return `${String(offset).padStart(20, '0')}.log`
 }

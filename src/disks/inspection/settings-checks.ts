@@ -3,9 +3,9 @@ import type { NodeConfig } from '../../hosts/layout.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { isDynamic } from '../../kafka/cluster/voter-set.js'
 import { METADATA_FOLDER } from '../log-dir/folder-names.js'
-import { nearbyLogDirsText } from '../log-dir/nearby-log-dirs.js'
 import { type BrokerFacts, endOffsetOfLog, isCurrentLogWithRecords } from './broker-facts.js'
-import { faultIf, reactionOnlyInKraft, type StartCheck, sameReactionInAllKafkaVariants } from './check.js'
+import { faultIf, reactionOnlyInKraft, type StartCheck } from './check.js'
+import { FORMER_DIRECTORY_CHECK } from './former-dir-check.js'
 import { isWhole, type MetadataLog } from './metadata-log.js'
 
 /**
@@ -57,13 +57,7 @@ export const SETTINGS_CHECKS = {
         null,
       ),
   },
-  formerDirectory: {
-    reactions: sameReactionInAllKafkaVariants('unrecognised'),
-    is: "has no records, but a directory beside it has this broker's",
-    byHand: ({ formerDirs }) =>
-      `The records are in ${nearbyLogDirsText(formerDirs)}. If log.dirs has changed by mistake, as it does if it contains a container's host name, restore it before the start.`,
-    find: ({ path, formerDirs }) => faultIf(formerDirs.length > 0, path, null),
-  },
+  formerDirectory: FORMER_DIRECTORY_CHECK,
 } as const satisfies Record<string, StartCheck>
 
 /**

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import type { Disks } from '../../hosts/disks.js'
 import { type Files, type Ownership, readEnd, type Space, unusable } from '../../hosts/files.js'
 import type { Layout } from '../../hosts/layout.js'
 import { asideFolderOf, parentStateOf } from '../log-dir/aside-folder.js'
@@ -15,12 +16,11 @@ import { isAsideName, METADATA_FOLDER, parseFolder, QUORUM_STATE_FILE } from '..
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { type Identity, META_PROPERTIES, metaIn } from '../log-dir/mounted-log-dir.js'
-import type { NearbyLogDir } from '../log-dir/nearby-log-dirs.js'
 import { isSoundCachedIndex } from '../log-dir/segment-index.js'
 import { isDraft } from '../remedy/changes.js'
-import { findFormerLogDirs } from './former-dirs.js'
+import { findUnusedDirsAround, findUnusedDirsInside, type UnusedDir } from './former-dirs.js'
 import type { InspectedDirectory, InspectedLog, Inspection } from './inspection.js'
-import { isIntactMetadataSnapshot, type MetadataLog, readMetadataLog } from './metadata-log.js'
+import { isIntactMetadataSnapshot, type MetadataLog, mayKnowTopics, readMetadataLog } from './metadata-log.js'
 import { type BrokerOsUser, detectBrokerOsUser } from './node.js'
 
 export const BOOTSTRAP_CHECKPOINT_FILE = 'bootstrap.checkpoint'
@@ -95,8 +95,10 @@ export interface LogDirFacts {
   readonly device: number
   /** The folder that takes what a remedy moves. */
   readonly aside: string
-  /** If this directory has no records, lists the unused directories beside it that hold this broker's records. */
-  readonly formerDirs: readonly NearbyLogDir[]
+  /** What this directory would hold if the node had ever used it, and does not. */
+  readonly lacks: { readonly records: boolean; readonly topics: boolean }
+  /** The unused directories inside this one. If it `lacks` anything, those around it are listed too. */
+  readonly unusedDirs: readonly UnusedDir[]
 }
 
 export interface DiskFactsForStart {
@@ -105,7 +107,7 @@ export interface DiskFactsForStart {
 }
 
 interface ReadContext {
-  readonly files: Files
+  readonly files: Disks
   readonly inspection: Inspection
   readonly layout: Layout | null
   readonly user: Ownership
@@ -116,7 +118,7 @@ interface ReadContext {
 
 /** Reads the facts that the start checks need in addition to an inspection. It writes nothing. */
 export async function readDiskFactsForStart(
-  files: Files,
+  files: Disks,
   inspection: Inspection,
   layout: Layout | null,
   stop?: AbortSignal,
@@ -244,10 +246,41 @@ async function readDir(
     space,
     device: info.device,
     aside: asideFolderOf(realPath, parent, namesElsewhere),
-    // The siblings of a volume's root are other volumes, and a dead one would hang the inspection.
-    formerDirs:
-      isScanned && parent !== 'otherMount' ? await findFormerLogDirs(files, directory, reading.inspection, layout) : [],
+    ...(await readSurroundings(reading, { path, entries, isScanned, logs: logFacts, metadata })),
   }
+}
+
+async function readSurroundings(
+  { files, inspection: { broker, directories }, layout }: ReadContext,
+  {
+    path,
+    entries,
+    isScanned,
+    logs,
+    metadata,
+  }: Pick<LogDirFacts, 'path' | 'entries' | 'isScanned' | 'logs' | 'metadata'>,
+): Promise<Pick<LogDirFacts, 'lacks' | 'unusedDirs'>> {
+  const config = layout?.config
+  const lacks = {
+    records: isScanned && logs.every(({ offsets, hasSegment }) => offsets?.logEndOffset === 0 || !hasSegment),
+    topics: config?.isController === true && config.metadataDir === path && !mayKnowTopics(metadata),
+  }
+  // A folder such as kafka-0 passes for a log, so only a log without unexpected entries is left out of the search.
+  const plain = new Set(logs.flatMap(({ folder, oddFiles }) => (oddFiles.length === 0 ? folder : [])))
+  const folders = entries
+    .filter(({ name, info }) => info.kind === 'directory' && !plain.has(name) && !isAsideName(name))
+    .filter(({ name }) => name !== METADATA_FOLDER && name !== REMOTE_INDEX_CACHE)
+    .map((entry) => entry.path)
+  const current = [...directories.map((dir) => dir.path), ...(layout?.logDirs ?? [])]
+  // A directory without logs beside filled ones is only a new disk. A search may reach other volumes, and hang on a dead one.
+  const isSpare = logs.length === 0 && directories.some((dir) => dir.logs.length > 0)
+  const found = await Promise.all([
+    findUnusedDirsInside(files, folders, current),
+    (lacks.records && !isSpare) || lacks.topics
+      ? findUnusedDirsAround(files, [path], current, { broker, hasServerLog: layout?.serverLog != null })
+      : [],
+  ])
+  return { lacks, unusedDirs: found.flat() }
 }
 
 /**

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import type { Disks } from '../../hosts/disks.js'
-import { errorCode, type Files, readEnd, unreadable, unusable } from '../../hosts/files.js'
+import { errorCode, type Files, nullIfUnreadable, readEnd, unreadable, unusable } from '../../hosts/files.js'
 import { localDisks } from '../../hosts/hosts.js'
 import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { readJavaProperties } from '../../kafka/config/java-properties.js'
@@ -155,7 +155,7 @@ async function openLogDir(files: Disks, path: string, options: OpenOptions): Pro
     throw new InputFileError(`${path}: is no directory, the log directory of a broker is expected`)
   const holder = await lockHolderOf(files, path)
   if (holder !== null) throw new InUseError(`${path}: ${holder} holds its .lock`, ifRunning)
-  const identity = await identityOf(files, path, broker)
+  const identity = await identityOf(files, path, broker, () => isInSettings(files, path))
   const names = await files.list(path).catch((error: unknown) => Promise.reject(unreadable(path, errorCode(error))))
   const warnings: string[] = []
   const cleanShutdown = names.includes(CLEAN_SHUTDOWN) ? { brokerEpoch: await shutdownEpochIn(files, path) } : null
@@ -172,6 +172,13 @@ async function openLogDir(files: Disks, path: string, options: OpenOptions): Pro
     missingLogs: listed.filter((name) => !present.has(name)),
     warnings,
   }
+}
+
+/** Whether a node's own settings name this path on its host. */
+async function isInSettings(disks: Disks, path: string): Promise<boolean> {
+  const remote = parseHostPath(path)
+  const layout = remote && (await disks.layoutOf(remote.broker).catch(nullIfUnreadable))
+  return layout?.isComplete === true && layout.logDirs.includes(path)
 }
 
 export const META_PROPERTIES = 'meta.properties'
@@ -192,9 +199,15 @@ export async function metaIn(files: Files, dir: string): Promise<Identity | null
 /**
  * Identifies the broker and the cluster of a log directory, even while the broker runs.
  * @param broker the broker to assume if no file names one
+ * @param isConfigured whether Kafka would use this very path, so that a log directory below it shows no slip of the operator
  * @throws InputFileError in one line
  */
-export async function identityOf(files: Files, path: string, broker?: number): Promise<Identity> {
+export async function identityOf(
+  files: Files,
+  path: string,
+  broker?: number,
+  isConfigured?: () => Promise<boolean>,
+): Promise<Identity> {
   const meta = await metaIn(files, path)
   if (meta !== null) return meta
   const names = (await files.list(path).catch(unusable)) ?? []
@@ -205,7 +218,7 @@ export async function identityOf(files: Files, path: string, broker?: number): P
   const below = await mapEntries(path, isMetadataDir ? [] : names.toSorted(), async (entry) =>
     (await files.stat(join(path, entry, META_PROPERTIES)).catch(unusable)) === null ? [] : [entry],
   )
-  const [name, other] = below.flat()
+  const [name, other] = below.flat().length > 0 && broker !== undefined && (await isConfigured?.()) ? [] : below.flat()
   if (other !== undefined) {
     const dirs = await mapEntries(path, below.flat(), (entry) => measureLogDir(files, join(path, entry)))
     throw new InputFileError(

@@ -55,6 +55,11 @@ export function canDestroyRecords({ reaction }: StartFault): boolean {
   return reaction === 'destroys'
 }
 
+/** Whether the node's data lies in a directory that its settings do not name, and the cluster may need it. */
+export function startsWithoutItsData({ code, reaction }: StartFault): boolean {
+  return code === 'formerDirectory' && reaction === 'destroys'
+}
+
 const HIDING_CODES = ['twin', 'damagedTopicId', 'noTopicId', 'otherTopicId', 'onlyCopy', 'renamedSegment'] as const
 
 /** `START_CHECKS` must have each of these codes, so renaming a check cannot silently break `faultHidesRecords`. */

@@ -74,6 +74,9 @@ export function clusterOf(found: readonly Found[], problems: ReadonlyMap<number,
     const unlisted = found.find(({ config, log }) => lacksStaticVoters(config, log))
     if (unlisted !== undefined)
       return `node ${unlisted.id} has the disk of a static quorum, but its settings name no voters; restore controller.quorum.voters, and do not format the disk`
+    const moved = found.find(({ formerDirs }) => formerDirs !== undefined)
+    if (moved?.formerDirs !== undefined)
+      return `the directories of node ${moved.id} are empty, and its data is in ${moved.formerDirs.join(', ')}; restore the old mount or the old log.dirs and metadata.log.dir, and do not format or start the node`
     const lost = named.length === 0 ? bestOf(found) : undefined
     if (lost?.metadataDir != null)
       return `node ${lost.id} has its logs, but no meta.properties that names its cluster; ${lostIdentityAdvice(lost.metadataDir, lost.id, lost.log, lost.hasOneDir)}`

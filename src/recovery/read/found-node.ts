@@ -14,8 +14,10 @@ export interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir' | 
   readonly settings: NodeSettings
   readonly config: NodeConfig | null
   readonly hasOneDir: boolean
-  /** Whether all of its directories are missing or blank. */
+  /** Whether all of its directories are missing or blank, and it has no `formerDirs`. */
   readonly isBlank: boolean
+  /** If it is not formatted, the directories in and around its own that have Kafka's data. */
+  readonly formerDirs?: readonly string[]
   /** The meta.properties of its metadata directory, or else of another of its directories. */
   readonly meta: Identity | null
   readonly log: MetadataLog

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { placeOfLog } from '../../disks/copy/held-dirs.js'
+import { findUnusedDirsAround, findUnusedDirsInside } from '../../disks/inspection/former-dirs.js'
 import { intactEndOf, isWhole, type MetadataLog, readMetadataLog } from '../../disks/inspection/metadata-log.js'
 import { METADATA_FOLDER } from '../../disks/log-dir/folder-names.js'
 import { type Identity, isBlankDir, metaIn } from '../../disks/log-dir/mounted-log-dir.js'
@@ -27,7 +28,7 @@ export async function idOf(disks: Disks, node: number): Promise<number> {
 
 /** Reads one node on its host: its settings, its process, its meta.properties and its metadata log. */
 export async function readNode(disks: Disks, id: number, host: string | null): Promise<Found> {
-  const [settings, { logDirs, config }] = [await disks.settingsOf(id), await disks.layoutOf(id)]
+  const [settings, { logDirs, config, serverLog }] = [await disks.settingsOf(id), await disks.layoutOf(id)]
   const own = await idOf(disks, id)
   if (own !== id) throw new InputFileError(`the host settings lead to node ${own} instead`)
   const holders = await Promise.all(logDirs.map((dir) => disks.stat(join(dir, METADATA_FOLDER)).catch(unusable)))
@@ -42,6 +43,15 @@ export async function readNode(disks: Disks, id: number, host: string | null): P
   const meta = metas.find((one) => one !== null) ?? deployedIdentity(id, settings, log)
   const contents = meta === null ? await Promise.all(dirs.map((dir) => namesIn(disks, dir))) : null
   const missingDirs = dirs.filter((_, index) => contents?.[index] === null)
+  const isEmpty = intactEndOf(log) === null && contents?.every((names) => isBlankDir(names ?? [])) === true
+  const inside = dirs.flatMap((dir, index) => contents?.[index]?.map((name) => join(dir, name)) ?? [])
+  const unused = isEmpty
+    ? await Promise.all([
+        findUnusedDirsInside(disks, inside, dirs),
+        findUnusedDirsAround(disks, dirs, dirs, { broker: id, hasServerLog: serverLog !== null }),
+      ])
+    : []
+  const formerDirs = unused.flat().map(({ path }) => path)
   return {
     id,
     host,
@@ -52,7 +62,8 @@ export async function readNode(disks: Disks, id: number, host: string | null): P
     process,
     log,
     hasOneDir: dirs.length === 1,
-    isBlank: intactEndOf(log) === null && contents?.every((names) => isBlankDir(names ?? [])) === true,
+    isBlank: isEmpty && formerDirs.length === 0,
+    ...(formerDirs.length > 0 && { formerDirs }),
     ...(missingDirs.length > 0 && { missingDirs }),
     meta,
   }

@@ -8,8 +8,8 @@ import { inspectDirs } from '../../../src/disks/inspection/inspect-dirs.js'
 import { inspectedLogsOf, inspectionFileJson } from '../../../src/disks/inspection/inspection.js'
 import type { KafkaVariant } from '../../../src/disks/inspection/node.js'
 import { openLogDirs } from '../../../src/disks/log-dir/mounted-log-dir.js'
+import { localDisks } from '../../../src/hosts/hosts.js'
 import type { NodeConfig } from '../../../src/hosts/layout.js'
-import { localFiles } from '../../../src/hosts/local-files.js'
 import { type PartitionState, partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { batch, record } from '../../salvage/made-salvage.js'
 import { checkpoint, type DiskFiles, fileAt, madeDisk, offsets } from '../log-dir/made-disk.js'
@@ -106,7 +106,7 @@ export async function judged({ line = 'kraft', config = {}, state = {}, ...given
   const expected = { ...startCheckContextWithoutCluster(1, layout), ...(state && cluster), ...given.expected }
   const options = { now: new Date(0), broker: 1, config: expected.layout?.config ?? null }
   const found = await inspectDirs(await openLogDirs([a, b], { broker: 1 }), options)
-  const diagnosis = await diagnoseStart(localFiles, found, expected, [])
+  const diagnosis = await diagnoseStart(localDisks, found, expected, [])
   const inspection = withDiagnosis(found, diagnosis)
   inspectionFileJson(inspection)
   const faults = diagnosis.findings.map(({ code, reaction, isAutomatic, accept }) =>

@@ -24,7 +24,7 @@ import type { Layout } from '../../../hosts/layout.js'
 import { brokerDisksLookup } from '../../../incident/disks/disks.js'
 import { mayHaveLeftOutDirs } from '../../../incident/disks/stray-logs.js'
 import { isController, nodeStateOf } from '../../../incident/nodes/node-state.js'
-import { needsRemedyBeforeStart, type StartFault } from '../../../incident/state/start-faults.js'
+import { needsRemedyBeforeStart, type StartFault, startsWithoutItsData } from '../../../incident/state/start-faults.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { hasRole, knownLeader, partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../../lib/deadline.js'
@@ -186,7 +186,10 @@ async function examineStoppedDisks(
   const { findings, writable } = await diagnose(new Set(spare.map(({ state }) => partitionName(state))))
   // A directory that is declared lost but still has records may be replaced soon, so its faults are not reported.
   const going = inspection.directories.filter(({ path, logs }) => lost.includes(path) && logs.some(mayHaveRecords))
-  const leftOut = layout === null ? [] : await leftOutDirectories(assessment, request, inspection, layout)
+  const leftOut =
+    layout === null || findings.some(startsWithoutItsData)
+      ? []
+      : await leftOutDirectories(assessment, request, inspection, layout)
   const separateMetadataDir = layout?.config?.isMetadataApart ? layout.config.metadataDir : null
   return {
     dirs,
