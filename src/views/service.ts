@@ -78,7 +78,11 @@ export function waitCauseTexts(step: Step | undefined, assessment: Assessment): 
   return step?.kind === 'wait' ? [...serviceFaultTexts(assessment), ...serviceNoteTexts(assessment)] : []
 }
 
-/** The warning about disks that are nearly full, or null if none is. */
+/**
+ * The warning about disks that are nearly full, or null if none is. Nothing shows why the logs do not shrink, so it
+ * advises only what deletes no record. Example: while an upload to tiered storage hangs, Kafka keeps the local segments
+ * whatever the retention is, and a shorter one deletes only the uploaded ones.
+ */
 export function nearlyFullText(snapshot: ClusterSnapshot): string | null {
   const [fullest, ...others] = nearlyFullDirsOf(snapshot)
   if (fullest === undefined) return null
@@ -87,5 +91,5 @@ export function nearlyFullText(snapshot: ClusterSnapshot): string | null {
     others.length === 0
       ? ''
       : `, and ${counted(others.length, 'more directory is', 'more directories are')} nearly full (see log-dirs)`
-  return `${path} on broker ${broker} is ${Math.floor(share * 100)} % FULL, with ${bytesText(usableBytes ?? 0)} free${more}. A full disk fails, so enlarge it or shorten the retention now.`
+  return `${path} on broker ${broker} is ${Math.floor(share * 100)} % FULL, with ${bytesText(usableBytes ?? 0)} free${more}. A full disk fails, so enlarge it, move replicas off it, or pause the producers now. A shorter retention deletes records, and frees nothing if compaction or an upload to tiered storage is stuck.`
 }

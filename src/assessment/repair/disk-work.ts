@@ -35,7 +35,7 @@ function workTexts({ path, disks }: LogDirChangedSinceLastRun): string[] {
   if (path === null) return []
   if (disks === 'intact') {
     return [
-      `Free space in ${path}, or fix its permissions or its mount, and do NOT format it. If the disk is going bad, copy all of it with its meta.properties to a new one (ddrescue, then rsync -a), and mount that.`,
+      `Enlarge ${path}, remove files there that are not Kafka's, or fix its permissions or its mount. Delete no segment, and do NOT format it. If the disk is going bad, copy all of it with its meta.properties to a new one (ddrescue, then rsync -a), and mount that.`,
     ]
   }
   return [

@@ -205,7 +205,7 @@ function whyStillOffline(world: World, partition: Partition): string {
     movesOffGoneBrokers(world, [partition.state]).length === 0 &&
     world.reading.snapshot.strayLogs
   )
-    return `every running broker has a stray log of ${partitionName(partition.state)}, so stop one, move that folder out of its log directory, and start it again`
+    return `every running broker has a stray log of ${partitionName(partition.state)}, so stop one, move that folder out of its log directory and keep it, and start the broker again`
   const { plan } = electionOf(world, partition)
   return plan === null || isPlanned(plan) ? 'no running broker can serve it' : plan.reason
 }

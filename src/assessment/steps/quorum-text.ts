@@ -281,7 +281,7 @@ function blockedQuorumRestoreWords(
       )
       return {
         title: 'Choose which history of the metadata to keep.',
-        reason: `The best copy of the metadata log is that of ${names(best)}. ${[...parted, ...longer].join(' ')} Start no node. On each node whose history you give up, stop Kafka, and move __cluster_metadata-0 out of the log directories. Then run this again.${repair}`,
+        reason: `The best copy of the metadata log is that of ${names(best)}. ${[...parted, ...longer].join(' ')} Start no node. On each node whose history you give up, stop Kafka, move __cluster_metadata-0 out of the log directories, and keep it. Then run this again.${repair}`,
       }
     }
     case 'tooFewVoters':

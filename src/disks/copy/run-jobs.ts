@@ -92,7 +92,7 @@ export async function checkJobs(
   for (const { path, neededBytes, freeBytes } of space) {
     if (neededBytes <= freeBytes) continue
     const sizes = `${bytesText(freeBytes)} free, and ${bytesText(neededBytes)} are needed`
-    throw new RefusedError('step', `The file system of ${path} has ${sizes}. Free space first.`)
+    throw new RefusedError('step', `The file system of ${path} has ${sizes}. Free space first, but delete no segment.`)
   }
   return {
     bytes: jobs.reduce((sum, { bytes }) => sum + bytes, 0),

@@ -187,7 +187,7 @@ function foreignFolderAdvice(
   if (foreign.every(({ names }) => names === null))
     return 'This user may not read or move it. Remove it with rmdir, which succeeds only if it is empty, or run this again with a host prefix that leads to root.'
   return missing === undefined
-    ? 'Move it out of the log directory, to a file system that lasts. If it is a log or metadata directory of its own, change the setting that names it too.'
+    ? 'Move it out of the log directory, to a file system that lasts, and keep it. If it is a log or metadata directory of its own, change the setting that names it too.'
     : `No directory has the log of ${missing}. If this folder is that log, rename it back. Otherwise move it out of the log directory, and keep it.`
 }
 
@@ -227,7 +227,7 @@ function reappearingRecordsText({ logs }: LogDirFacts): string | null {
   const starts = logs.filter(beginsWithinSegment).map((log) => `${partitionName(log)} below ${log.firstEpochStart}`)
   if (starts.length === 0) return null
   const named = `${starts.slice(0, PATHS_SHOWN).join(', ')}${starts.length > PATHS_SHOWN ? ' and more' : ''}`
-  return `After the start, delete ${named} again with kafka-delete-records, before consumers read them.`
+  return `The leader epochs suggest a deletion of ${named}, but a lost epoch checkpoint looks the same. Only if you know of that deletion, repeat it after the start with kafka-delete-records.`
 }
 
 function checkpointHits(
@@ -260,7 +260,7 @@ function waysToMakeRoom({ logs, space }: LogDirFacts, { dirs, spare }: BrokerFac
       `move the -delete folders, such as ${basename(deleted[0]?.path ?? '')}, to another disk (${bytesOf(deleted)})`,
     roomy !== undefined && `move whole partition folders to ${roomy.path} (${bytesText(roomy.space.freeBytes)} free)`,
     copies.length > 0 &&
-      `move ${someNames(copies)} to another disk (${bytesOf(copies)}): a running leader holds all of it, and it is copied back, so lower its retention first`,
+      `move ${someNames(copies)} to another disk (${bytesOf(copies)}): a running leader holds all of it, but the broker copies it back, so reassign it to another broker first`,
   ]
-  return `Make room: ${ways.filter(Boolean).join('; or ')}. Delete no segment: it may be the only copy. As a last resort, move the oldest segments of a topic that is not compacted, with their indexes, to another machine, and lower its retention after the start. Consumers can then no longer read those records.`
+  return `Make room: ${ways.filter(Boolean).join('; or ')}. Delete no segment: it may be the only copy. As a last resort, move the oldest segments of a topic that is neither compacted nor tiered, with their indexes, to another machine, and keep them. Consumers can then no longer read those records, and the other replicas may delete theirs.`
 }

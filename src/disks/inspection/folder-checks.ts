@@ -72,7 +72,7 @@ export const REPLICA_FOLDER_CHECKS = {
     is: 'is damaged',
     remedy: WRITE_TOPIC_ID,
     risk: OLD_TOPIC,
-    byHand: `${FIND_TOPIC_ID} If the topic was deleted, or the folder has a suffix, move the whole folder out.`,
+    byHand: `${FIND_TOPIC_ID} If the topic was deleted, or the folder has a suffix, move the whole folder out, and keep it.`,
     find: findFaultsInEachLog((log, facts) => {
       if (log.idText === null || hasParsableTopicId(log, facts)) return []
       const remedy = log.role === 'current' ? topicIdRemedy(log, facts) : null
@@ -101,7 +101,7 @@ export const REPLICA_FOLDER_CHECKS = {
     is: 'has another topic id, though the cluster counts on this replica',
     remedy: WRITE_TOPIC_ID,
     risk: OLD_TOPIC,
-    byHand: 'If the topic was deleted and created again, move the folder out.',
+    byHand: 'If the topic was deleted and created again, move the folder out, and keep it.',
     find: faultInEachLogWhere(hasWrongTopicId, TOPIC_ID_FILE, (log, facts) =>
       remedyAutomaticIfProven(false, topicIdRemedy(log, facts)?.changes ?? []),
     ),
@@ -134,7 +134,8 @@ export const REPLICA_FOLDER_CHECKS = {
   oddFuture: {
     reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'is a move between directories that Kafka cannot have left like this',
-    byHand: "If the partition's own folder has all of its records, move this one out of the log directory.",
+    byHand:
+      "If the partition's own folder has all of its records, move this one out of the log directory, and keep it.",
     find: faultInEachLogWhere((log, facts, dir) => {
       if (log.role !== 'future' || isOnlyCopy(log, facts)) return false
       const isAlike = (other: LogFacts): boolean => other !== log && partitionName(other) === partitionName(log)
@@ -149,7 +150,7 @@ export const REPLICA_FOLDER_CHECKS = {
     reactions: { kraft: null, earlyKraft: 'destroys', zookeeper: null },
     is: 'has a topic id that the cluster does not know, and this version of Kafka deletes such a log',
     byHand: (_, facts) =>
-      `If its topic was deleted, go on without this step. Otherwise move the folder out, or save its records with ${salvageCommandText(facts)}.`,
+      `If its topic was deleted, go on without this step. Otherwise move the folder out and keep it, or save its records with ${salvageCommandText(facts)}.`,
     find: faultInEachLogWhere(
       (log, facts) =>
         hasUnknownTopicId(log, facts) &&
@@ -186,7 +187,7 @@ export const REPLICA_FOLDER_CHECKS = {
   inPlaceOfLog: {
     reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'has the name of a partition, and is no folder',
-    byHand: 'Move it out of the log directory.',
+    byHand: 'Move it out of the log directory, and keep it.',
     find: ({ entries, isScanned }, facts) =>
       entries
         .filter(

@@ -58,7 +58,7 @@ export const START_FAILURE_CAUSES: readonly (readonly [phrase: RegExp, advice: s
   ],
   [
     /Invalid cluster\.id|INCONSISTENT_CLUSTER_ID|InconsistentClusterId/,
-    `${OTHER_CLUSTER_ADVICE}. Format only a node whose disks have no log.`,
+    `${OTHER_CLUSTER_ADVICE}. Empty or format its disks only if inspect finds no log and no topic on them.`,
   ],
   // Kafka 4 reports a level below 7, which is 3.3-IV3, in the same words as one that is too new.
   [

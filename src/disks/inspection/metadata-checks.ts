@@ -166,7 +166,7 @@ export const METADATA_CHECKS = {
     reactions: reactionOnlyInKraft('exits'),
     is: 'is a metadata log outside the directory of the metadata log',
     byHand:
-      'If it is the real one, correct metadata.log.dir or the order of log.dirs, or move it back. Otherwise move it out of the log directory.',
+      'If it is the real one, correct metadata.log.dir or the order of log.dirs, or move it back. Otherwise move it out of the log directory, and keep it.',
     find: (dir, { metadataDir }) =>
       faultIf(
         dir.metadata !== null && metadataDir !== undefined && dir !== metadataDir,

@@ -61,7 +61,7 @@ async function faultInLeaderLog(cluster: BatchCluster, search: Search): Promise<
     }
   return {
     ...fault,
-    fix: 'No in-sync replica was found whole there. Move its consumers past the damaged batch. Followers go on only once kafka-delete-records.sh has deleted that batch AND ALL EARLIER RECORDS, so copy the folder of the partition first.',
+    fix: 'No in-sync replica was found whole there. Move its consumers past the damaged batch. Delete nothing unless a follower is stuck at that offset. It goes on only once kafka-delete-records.sh has deleted that batch AND ALL EARLIER RECORDS, also those in tiered storage, so copy the folder of the partition and its remote segments first.',
   }
 }
 

@@ -147,7 +147,7 @@ export async function laggingFollowers(
       .reduce((sum, { log, ahead }) => sum + (ahead.sizeBytes ?? 0) - (log.sizeBytes ?? 0), 0)
     return usableBytes === null || needed <= usableBytes
       ? []
-      : `Broker ${broker} needs ${bytesText(needed)} in ${path} to catch up, and has ${bytesText(usableBytes)}. Make room, or that directory fails.`
+      : `Broker ${broker} needs ${bytesText(needed)} in ${path} to catch up, and has ${bytesText(usableBytes)}. Enlarge that disk or move replicas off it, or it fails.`
   })
   return { suspects, notes, notChecked }
 }

@@ -510,6 +510,7 @@ describe('empty directories of another cluster', () => {
     ['has a log', { b: {} }],
     ['was not read', { logDirs: (a, b) => [a, b, `${b}-unread`] }],
     ['was not read, and an unused one was', { logDirs: (a, b) => [a, `${b}-unread`] }],
+    ['has a folder with contents', { b: { ...ALL, 'a/b/c/d/t-0/00000000000000000000.log': 'x' } }],
   ])('must not be formatted if another directory %s', async (_, given) => {
     expect(await adviceFor(given)).toContain('Do not edit the id or format')
   })
@@ -537,6 +538,7 @@ describe('a foreign folder', () => {
       'exits',
       'foreignFolder: exits: no remedy',
     ],
+    ['stays if logs lie below it', { b: logFiles('backup/kafka/t-0') }, 'exits', 'foreignFolder: exits: no remedy'],
     [
       'is no fault in a separate metadata directory',
       { a: { 'ssl/key': 'x' }, config: { isMetadataApart: true } },

@@ -66,5 +66,5 @@ function unreadNewLogTest(
 
 export function replacedLogsText(broker: number, replaced: readonly ReplicaFolders[]): string {
   const names = partitionsText(replaced.map(({ state }) => state))
-  return `Broker ${broker} has created ${names} again in another directory, and Kafka does not start with two folders of a partition. If you keep the failed disk, move the old folders out of it just before the start.`
+  return `Broker ${broker} has created ${names} again in another directory, and Kafka does not start with two folders of a partition. If you keep the failed disk, move the old folders out of it just before the start, and keep them: they may have records that the new ones lack.`
 }
