@@ -17,6 +17,7 @@ import {
   faultText,
   needsRemedyBeforeStart,
   type StartFault,
+  startsWithoutItsData,
 } from '../../../incident/state/start-faults.js'
 import { ledLastBy } from '../../../incident/updates/observe-brokers.js'
 import { areRolesOpen, byTopicPartition, isZookeeperBlackout } from '../../../kafka/cluster/snapshot.js'
@@ -204,6 +205,8 @@ function describeVerdict(
   examined: DiskExamination & DiskExaminationRequest,
   faults: readonly StartFault[],
 ): Pick<StepOutcome, 'text' | 'notes'> {
+  // The next step gives the advice for a former directory.
+  if (faults.some(startsWithoutItsData)) return { text: `${subject} ${faultsFoundText(faults)}`, notes: [] }
   const { broker, findings, inspection, joined } = examined
   // No step handles a folder that is or may be of a deleted topic, or a file that Kafka does not know, so the notes name them.
   const unusual = findings.filter(
