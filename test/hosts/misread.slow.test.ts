@@ -272,13 +272,13 @@ describe('a directory that the broker may not use', () => {
     paths: reported,
   }
 
-  describe.each(Object.entries(KNOWN))('where the cluster has reported %s', (known, make) => {
+  describe.each(Object.entries(KNOWN))('where the cluster has reported %s', (_, make) => {
     test.each([
       ['alone', () => []],
       ['beside a real one', ({ a }: Host) => [a]],
     ])('is asked for if it is a formatted leftover, %s', async (__, others) => {
       const host = await make()
-      const leftover = formatted(join(host.night.folder, 'leftover'), host.a)
+      const leftover = formatted(join(host.night.folder, 'elsewhere', 'leftover'), host.a)
       host.configure([...others(host), leftover])
       const said = await host.said('recover', '--yes', '--accept', 'committedLoss,betterMissing')
       expect(said).toMatch(ASKS)
@@ -288,7 +288,7 @@ describe('a directory that the broker may not use', () => {
       await host.run('declare', '--broker', '1', '--disks', 'intact')
       await host.run('recover', '--yes', '--accept', 'committedLoss,betterMissing')
       // The real directories are found as left out of log.dirs, unless they are beside none of the configured ones.
-      const isFound = known !== 'paths' || others(host).length > 0
+      const isFound = others(host).length > 0
       expect([(await host.open())[0], host.night.writes]).toEqual([isFound ? 'fix-1' : 'start-1', []])
     })
 
@@ -301,7 +301,7 @@ describe('a directory that the broker may not use', () => {
 
     test('is emptied if the operator says so', async () => {
       const host = await make()
-      host.configure([formatted(join(host.night.folder, 'new'), host.a)])
+      host.configure([formatted(join(host.night.folder, 'elsewhere', 'new'), host.a)])
       await host.run('declare', '--broker', '1', '--disks', 'emptied')
       await host.run('recover')
       expect(await host.open()).toEqual(['elect', 'start-1'])

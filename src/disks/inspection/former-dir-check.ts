@@ -59,6 +59,8 @@ function formerDirAdvice(dir: LogDirFacts, facts: BrokerFacts): string {
   return [
     found,
     `Before the start, restore the old mount, or name ${value} in ${setting} instead of ${pathOnHost(dir.path)}.`,
+    facts.layout?.isComplete === true &&
+      'If the node gets its directories from --override log.dirs, name them with --host-log-dirs.',
     hasOtherIds && 'Also give the node the node id and the cluster id that are in its old meta.properties.',
     former.some(({ place }) => place === 'above') &&
       `Then move the new directory out of the old one, since Kafka exits on a folder that is no log.`,

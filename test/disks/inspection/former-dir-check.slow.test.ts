@@ -136,6 +136,12 @@ test('a follower whose old directory was put aside starts, because another broke
   expect(faults).toMatchObject([{ code: 'formerDirectory', reaction: 'unrecognised' }])
 })
 
+test('the answer "emptied" yields to a former directory with the only copy', async () => {
+  const { old, run, next } = await moved({ from: 'kafka.old', to: 'kafka', leader: -1 })
+  await run('declare', '--broker', '1', '--disks', 'emptied')
+  expect(await next('--accept', 'committedLoss,betterMissing')).toMatchObject(heldFor(old))
+})
+
 test('after a skip, the recovery goes on without the former directory', async () => {
   const { old, run, next } = await moved({ from: 'kafka.old', to: 'kafka', leader: -1 })
   expect(await next()).toMatchObject(heldFor(old))
