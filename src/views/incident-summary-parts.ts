@@ -110,7 +110,7 @@ export function closingSummary(summary: IncidentSummary): Document {
 
 function savedMetadataReminder({ hasSavedMetadata }: IncidentSummary): Document {
   const text =
-    'The saved copies of the metadata log hold SCRAM credentials, delegation tokens and secret settings. Once the quorum works, delete the folder that the rebuild names in the timeline of incident show.'
+    'The saved copies of the metadata log hold SCRAM credentials, delegation tokens and secret settings. After the outage, recover deletes them, or says why it keeps them.'
   return hasSavedMetadata ? sentences([text], 'warning') : []
 }
 

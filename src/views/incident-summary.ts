@@ -4,6 +4,7 @@ import { isDuring, startOfIncident } from '../incident/outcome/lifecycle.js'
 import { type OutagePeriod, outagePeriodsOf } from '../incident/outcome/outage-periods.js'
 import { earlierOutcomesOf, type Outcome, outcomeOf } from '../incident/outcome/outcome.js'
 import { type RecordWindow, recordWindowsOf, type SavedTimes } from '../incident/outcome/record-windows.js'
+import { hasSavedMetadata } from '../incident/outcome/saved-metadata.js'
 import { totalsOf } from '../incident/outcome/totals.js'
 import { type Progress, type StepResult, type TimelineEntry, truncatedBrokersOf } from '../incident/state/progress.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
@@ -50,7 +51,7 @@ export interface IncidentSummary extends Outcome {
   readonly folders: readonly string[]
   /** Those of `folders` that this machine cannot open. */
   readonly missingFolders: ReadonlySet<string>
-  /** Whether a rebuild of the quorum has begun, which first saves the copies of the metadata log on this machine. */
+  /** Whether a rebuild of the quorum has left copies of the metadata log on this machine. */
   readonly hasSavedMetadata: boolean
 }
 
@@ -92,7 +93,7 @@ export function incidentSummaryOf(
     earlier: earlierOutcomesOf(progress, missingFolders, now),
     folders: salvageFoldersIn(progress),
     missingFolders,
-    hasSavedMetadata: progress.timeline.some(({ step }) => step?.kind === 'rebuildQuorum' && step.result !== 'skipped'),
+    hasSavedMetadata: hasSavedMetadata(progress),
   }
 }
 

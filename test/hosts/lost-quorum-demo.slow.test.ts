@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readMetadataLog } from '../../src/disks/inspection/metadata-log.js'
@@ -29,8 +30,7 @@ test("the demo rebuilds the quorum from a broker's copy with one approval, and l
   expect(simulator.inspect().runningVoters).toEqual(new Set([101, 102, 103]))
   expect(brokers()).toEqual(before)
   expect((await run('status', '--exit-code')).exit).toBe(0)
-  const reminder = 'The saved copies of the metadata log hold SCRAM credentials, delegation tokens'
-  expect(unwrapped((await run('recover', '--yes')).stdout)).toContain(reminder)
-  const shown = unwrapped((await run('incident', 'show')).stdout)
-  expect([shown.includes(reminder), shown.includes(join(folder, 'saved', 'remedy-'))]).toEqual([true, true])
+  const kept = readdirSync(join(folder, 'saved'), { recursive: true, encoding: 'utf8' })
+  expect(kept.filter((path) => path.includes('__cluster_metadata'))).toEqual([])
+  expect(unwrapped((await run('incident', 'show')).stdout)).toContain(join(folder, 'saved', 'remedy-'))
 })

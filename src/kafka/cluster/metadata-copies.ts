@@ -77,7 +77,7 @@ export function hasTopicsBeyond({ topics }: MetadataLineage, other: MetadataLine
 }
 
 /** Whether a log has a topic that Kafka does not create by itself. */
-export function hasUserTopics({ topics }: MetadataLineage): boolean {
+export function hasUserTopics({ topics }: Pick<MetadataLineage, 'topics'>): boolean {
   return [...(topics?.values() ?? [])].includes('exists')
 }
 

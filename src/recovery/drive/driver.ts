@@ -14,6 +14,7 @@ import { askQuestions } from './declarations/ask-questions.js'
 import { DriveRun } from './drive-run.js'
 import type { AssessedCluster, DriverResult, DriveSession, PerformedStep, StepAttemptResult } from './drive-session.js'
 import { holdAfterFailedStart, startsNode, undoesOwnStart } from './nodes/failed-start.js'
+import { MetadataCopySweeper } from './perform/delete-metadata-copies.js'
 import { deleteNeedlessSaves } from './perform/delete-needless-saves.js'
 import { performOwnStep } from './perform-own-step.js'
 import { type Operator, untilStopped } from './ports/operator.js'
@@ -31,6 +32,7 @@ type Choice = (assessment: Assessment) => Step | undefined
  */
 export class Driver<R extends AssessedCluster> {
   readonly #run: DriveRun<R>
+  readonly #metadataCopies = new MetadataCopySweeper()
   #isAuto = false
 
   constructor(session: DriveSession<R>, operator: Operator) {
@@ -153,6 +155,7 @@ export class Driver<R extends AssessedCluster> {
     if (await this.#run.saves.settleBefore(step)) return goOn()
     if (assessment.steps.length === 0 && (await deleteNeedlessSaves(assessment, this.#run.stepPortsAt(assessed))))
       return goOn()
+    if (await this.#metadataCopies.sweep(assessment, this.#run.stepPortsAt(assessed))) return goOn()
     if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
     if (undoesOwnStart(step, this.performed)) return this.#endAfterFailedStart(step, assessed)
     const attempt = await turnAt(step, assessed)

@@ -200,7 +200,7 @@ export async function quorumSite({ hasTls = false, ...options }: ClusterOptions 
       return journals.filter((journal) => existsSync(join(journal, 'remedy.json')))
     },
 
-    /** One `recover`, whose operator answers its questions, and approves at most twice. @returns what it has printed */
+    /** One `recover`, whose operator answers its questions, approves at most twice, and is left with no metadata log. @returns what it has printed */
     async recover(situation: string): Promise<string> {
       stage.log(`recover: ${situation}`)
       const from = stage.transcript.join(' ').length
@@ -208,6 +208,13 @@ export async function quorumSite({ hasTls = false, ...options }: ClusterOptions 
       stage.log(`approved: ${confirmed.join(' | ')}`)
       expect.soft(confirmed.length, `${situation}: ${confirmed.join(' | ')}`).toBeLessThanOrEqual(2)
       site.fates.clear()
+      const kept = readdirSync(robot.home, { recursive: true, encoding: 'utf8' })
+      expect
+        .soft(
+          kept.filter((path) => path.endsWith('__cluster_metadata-0')),
+          situation,
+        )
+        .toEqual([])
       return stage.transcript.join(' ').slice(from).replace(/\s+/g, ' ')
     },
 

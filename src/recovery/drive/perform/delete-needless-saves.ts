@@ -90,7 +90,7 @@ async function deleteFrom(
     const reason = 'They were saved as a precaution, and every in-sync replica has them.'
     // The incident state forgets the save before its files are deleted, so that it never counts on a missing file.
     const events = [{ type: 'saveDeleted', folder, partitions, at: ports.clock.now() }] as const
-    const deletion = { clusterId: manifest.clusterId, folder, partitions, files, reason, events }
+    const deletion = { ...ofRecords(folder, partitions, files), clusterId: manifest.clusterId, reason, events }
     await deleteAndRecord(deletion, () => deleteSaved(folder, manifest, partitions), ports)
     return true
   } finally {
@@ -108,36 +108,48 @@ function deleteDisplaced(
   const partitions = logs.map(({ watched }) => topicPartitionOf(watched))
   const reason = 'They were kept to undo the copy, which is no longer possible, and every in-sync replica has them.'
   const remove = () => Promise.all(logs.map(({ save }) => rm(save.folder, { recursive: true })))
-  return deleteAndRecord({ clusterId, folder, partitions, files: logs, reason, events: [] }, remove, ports)
+  return deleteAndRecord({ ...ofRecords(folder, partitions, logs), clusterId, reason, events: [] }, remove, ports)
+}
+
+function ofRecords(
+  folder: string,
+  partitions: readonly TopicPartition[],
+  files: readonly { readonly records: number; readonly bytes: number }[],
+): Pick<Deletion, 'kind' | 'what' | 'partitions'> {
+  const total = (unit: 'records' | 'bytes'): number => files.reduce((sum, file) => sum + file[unit], 0)
+  const what = `${counted(total('records'), 'record')} (${bytesText(total('bytes'))}) of ${partitionsText(partitions)} from ${folder}`
+  return { kind: 'deleteSave', what, partitions }
 }
 
 interface Deletion {
   readonly clusterId: string
-  readonly folder: string
+  /** The step kind in the timeline. */
+  readonly kind: string
+  /** What is deleted, as the object of a sentence. */
+  readonly what: string
   readonly partitions: readonly TopicPartition[]
-  readonly files: readonly { readonly records: number; readonly bytes: number }[]
   readonly reason: string
   /** What the incident state has to know before any file is deleted. */
   readonly events: readonly IncidentEvent[]
+  /** Whether there is no incident. Nothing is recorded then, since the next incident would inherit the entries. */
+  readonly isOutsideIncident?: boolean
 }
 
 /** Notes a deletion in the timeline before and after `remove`, and reports it. Returns whether it has succeeded. */
-async function deleteAndRecord(
-  { clusterId, folder, partitions, files, reason, events }: Deletion,
+export async function deleteAndRecord(
+  { clusterId, kind, what, partitions, reason, events, isOutsideIncident }: Deletion,
   remove: () => Promise<unknown>,
-  ports: ConfirmedStepPorts,
+  ports: StepPortsWithOptionalCluster,
 ): Promise<boolean> {
-  const total = (unit: 'records' | 'bytes'): number => files.reduce((sum, file) => sum + file[unit], 0)
-  const what = `${counted(total('records'), 'record')} (${bytesText(total('bytes'))}) of ${partitionsText(partitions)} from ${folder}`
-  const step = { id: 'deleteSave', kind: 'deleteSave', title: `Delete ${what}.`, reason, broker: null, partitions }
+  const step = { id: kind, kind, title: `Delete ${what}.`, reason, broker: null, partitions }
   const entry = (result: StepResult, text: string) =>
     ({ type: 'step', step, result, text, at: ports.clock.now() }) as const
-  await record(ports, clusterId, entry('begun', step.title), ...events)
+  if (!isOutsideIncident) await record(ports, clusterId, entry('begun', step.title), ...events)
   const ended = await remove().then(
     () => entry('done', `Deleted ${what}. ${reason}`),
     (error: unknown) => entry('failed', `Could not delete ${what}: ${errorText(error)}. ${reason}`),
   )
-  await record(ports, clusterId, ended)
+  if (!isOutsideIncident) await record(ports, clusterId, ended)
   ports.onEvent({ type: 'result', isDone: ended.result === 'done', text: ended.text })
   return ended.result === 'done'
 }

@@ -5,6 +5,7 @@ import { intactEndOf, isWhole, type MetadataLog } from '../../../disks/inspectio
 import { METADATA_FOLDER } from '../../../disks/log-dir/folder-names.js'
 import { buildMetadataLog, EPOCH_JUMP, saveMetadataLog } from '../../../disks/rebuild/metadata-folder.js'
 import { changeMetadata, ensureDirectoryId, format, type Rebuild } from '../../../disks/rebuild/node-changes.js'
+import { copyFolderIn, rebuiltFolderIn } from '../../../disks/rebuild/saved-copies.js'
 import { record } from '../../../incident/incident-stores.js'
 import { byLogEnd, type NodeOnHost } from '../../../kafka/cluster/nodes.js'
 import { RefusedError } from '../../../lib/refused.js'
@@ -54,11 +55,11 @@ export async function performRebuild(
 
   const epoch = Math.max(...[...saved.values()].map(({ seenEpoch }) => seenEpoch)) + EPOCH_JUMP
   const voter = action.isDynamic ? await voterOf(rebuild, target, target.metadataDir) : null
-  const best = { ...source, dir: copyFolderOf(rebuild, action.source.id), end: action.source.end }
-  const built = await buildMetadataLog(best, join(folder, 'rebuilt'), { epoch, voter })
+  const best = { ...source, dir: copyFolderIn(folder, action.source.id), end: action.source.end }
+  const built = await buildMetadataLog(best, rebuiltFolderIn(folder), { epoch, voter })
   if ((built.damage ?? built.bypassed) !== null || byLogEnd(built.end, { epoch, offset: best.end.offset + 1 }) !== 0)
     throw new RefusedError('step', `The rebuilt log in ${folder} does not read back whole, and was not installed.`)
-  const from = join(folder, 'rebuilt', METADATA_FOLDER)
+  const from = join(rebuiltFolderIn(folder), METADATA_FOLDER)
   await changeMetadata(rebuild, target, saved, (path, owner, replaces) => [
     { kind: 'install', path, from, replaces, owner },
   ])
@@ -71,14 +72,10 @@ export async function performRebuild(
     notes: [
       ...bootstrapAdvice(action),
       'The saved copies hold SCRAM credentials, delegation tokens and secret settings.',
-      'Delete them once the quorum works.',
+      'After the outage, recover deletes them.',
     ],
     undo: suggestedCommandLine(performer, 'undo-remedy', folder),
   }
-}
-
-function copyFolderOf({ folder }: Rebuild, node: number): string {
-  return join(folder, `copy-${node}`)
 }
 
 async function saveCopies(
@@ -92,7 +89,7 @@ async function saveCopies(
   const saved = new Map<number, MetadataLog>()
   for (const { id, metadataDir } of held) {
     stop.throwIfAborted()
-    saved.set(id, await saveMetadataLog(rebuild.disks, metadataDir, copyFolderOf(rebuild, id)))
+    saved.set(id, await saveMetadataLog(rebuild.disks, metadataDir, copyFolderIn(rebuild.folder, id)))
     onEvent({ type: 'count', done: saved.size, total: held.length, unit: 'file' })
   }
   return saved
