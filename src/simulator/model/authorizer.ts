@@ -48,6 +48,10 @@ export class Authorizer {
     this.#refusals = refusals
   }
 
+  get hasRefusals(): boolean {
+    return this.#refusals.length > 0
+  }
+
   allowsOnCluster(operation: ClusterOperation): boolean {
     return !this.#refusals.some((one) => one.resource === 'CLUSTER' && one.operation === operation)
   }

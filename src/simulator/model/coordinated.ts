@@ -22,6 +22,8 @@ export interface SimulatedTransaction {
   readonly transactionalId: string
   readonly producerId: number
   readonly state: string
+  /** Whether the user may not describe this transactional id, so that its coordinator does not list it. */
+  readonly refused?: boolean | undefined
   /**
    * `start` is the offset of the transaction's first record, and `endMarker` that of its commit or abort marker.
    * `isAborted` is set once an administrator has aborted it.

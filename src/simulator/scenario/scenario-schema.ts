@@ -227,6 +227,8 @@ const transaction = z.strictObject({
   transactionalId: z.string(),
   producerId: z.int().min(0),
   state: z.enum(['Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort']),
+  /** The user may not describe this transactional id, although all others are allowed. */
+  refused: z.boolean().optional(),
   partitions: z.array(
     z.strictObject({
       ...place,

@@ -41,6 +41,12 @@ function topicEntries(cluster: SimulatedCluster, own: ReadonlyMap<string, string
 
 type StaticConfig = readonly [name: string, value: string, type: ConfigType]
 
+const AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+
+function refusesAnything({ authorizer, groups, transactions }: SimulatedCluster): boolean {
+  return authorizer.hasRefusals || [...groups.values(), ...transactions].some(({ refused }) => refused)
+}
+
 function brokerEntries(cluster: SimulatedCluster, broker: SimulatedBroker): ConfigEntry[] {
   const { voters } = cluster.quorum
   const isController = voters.includes(broker.id)
@@ -51,6 +57,7 @@ function brokerEntries(cluster: SimulatedCluster, broker: SimulatedBroker): Conf
   ]
   const fixed: readonly StaticConfig[] = [
     ['advertised.listeners', `PLAINTEXT://${HOST}:${broker.port}`, 'LIST'],
+    ['authorizer.class.name', refusesAnything(cluster) ? AUTHORIZER : '', 'STRING'],
     ['broker.id', String(broker.id), 'INT'],
     ['listeners', `PLAINTEXT://${HOST}:${broker.port}`, 'LIST'],
     ['log.dirs', broker.logDirs.join(','), 'STRING'],

@@ -107,7 +107,8 @@ export const listTransactions = api({
   rpc: ListTransactions,
   handle({ stateFilters, producerIdFilters }, context) {
     const own = context.cluster.transactions.filter(
-      ({ transactionalId, state, producerId }) =>
+      ({ transactionalId, state, producerId, refused }) =>
+        !refused &&
         coordinates(context, '__transaction_state', transactionalId) &&
         (stateFilters.length === 0 || stateFilters.includes(state)) &&
         (producerIdFilters.length === 0 || producerIdFilters.includes(BigInt(producerId))),
@@ -135,10 +136,11 @@ export const describeTransactions = api({
   rpc: DescribeTransactions,
   handle({ transactionalIds }, context) {
     const transactionStates = transactionalIds.map((transactionalId) => {
+      const found = context.cluster.transactions.find((one) => one.transactionalId === transactionalId)
+      if (found?.refused) return refusedTransaction(transactionalId, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
       if (!coordinates(context, '__transaction_state', transactionalId)) {
         return refusedTransaction(transactionalId, ErrorCode.NOT_COORDINATOR)
       }
-      const found = context.cluster.transactions.find((one) => one.transactionalId === transactionalId)
       if (found === undefined) return refusedTransaction(transactionalId, ErrorCode.TRANSACTIONAL_ID_NOT_FOUND)
       // The coordinator no longer lists partitions that have their end marker.
       const open = found.partitions.filter(({ endMarker }) => endMarker === undefined)
