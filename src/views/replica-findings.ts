@@ -49,7 +49,7 @@ export function differenceFacts({ differing, mayDiffer }: ReplicaFindings): Fact
     facts.push(['REPLICAS DIFFER', text, 'danger'])
   }
   if (mayDiffer !== undefined) {
-    const text = `the replicas of ${someNames(mayDiffer)} may hold different records at their oldest offsets, where Kafka does not compare them. Run status once they are all in sync: it compares their batches`
+    const text = `the replicas of ${someNames(mayDiffer)} may hold different records at their oldest offsets, where Kafka does not compare them. Run status once they are all in sync: it compares their batches, which needs Read on their topics`
     facts.push(['Not checked', text, 'unknown'])
   }
   return facts
@@ -60,6 +60,13 @@ export function agreementFacts({ agreeing }: ReplicaFindings): Fact[] {
     ? []
     : [['Checked', `the in-sync replicas of ${counted(agreeing, 'partition')} agree in the batches that were sampled`]]
 }
+
+const AFTER_FAILED_CHECK = {
+  unread:
+    'One that is open may block read_committed consumers, or may still be running, so no step aborts it. Check that this user has Read on these topics and on __transaction_state, and Describe on all transactional ids. Then run recover again',
+  unsearched: 'Their leaders did not return the records around the outage. After a minute, status tries again',
+  unsupported: 'That needs Kafka 2.8, so check that read_committed consumers advance there',
+} as const
 
 export function transactionFacts({ transactions = [] }: ReplicaFindings): Fact[] {
   return [...Map.groupBy(transactions, ({ kind }) => kind)].map(([kind, some]): Fact => {
@@ -88,13 +95,10 @@ export function transactionFacts({ transactions = [] }: ReplicaFindings): Fact[]
         `a transaction spans the outage in ${where}. Its producer uses the old transaction protocol, so the log does not show whether an end marker is lost there. If one is, aborted records may be visible, or committed ones hidden. Check those records in the application`,
         'unknown',
       ]
-    const next =
-      kind === 'unsupported'
-        ? 'That needs Kafka 2.8, so check that read_committed consumers advance there'
-        : 'That needs Read on their topics, and Describe on __transaction_state. After a minute, status tries again'
+    const partitions = [...new Map(some.map((one) => [partitionName(one), one])).values()]
     return [
       'Not checked',
-      `the transactions of ${someNames(some)} could not be checked for lost end markers. ${next}`,
+      `the transactions of ${someNames(partitions)} could not be checked for lost end markers. ${AFTER_FAILED_CHECK[kind === 'ending' ? 'unsearched' : kind]}`,
       'unknown',
     ]
   })

@@ -53,30 +53,34 @@ test('transactions that were aborted while their partitions were offline are nam
   expect(incidents).toMatchObject([{ outcome: 'servesAborted' }])
 })
 
-test('on Kafka 2.8, a transaction that its coordinator has lost is told from one that goes on', async () => {
-  const config = { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' }
-  const kafka = await startZookeeperCluster({ version: '2.8.2', brokers: 2, config })
-  onTestFinished(() => kafka.dispose())
-  const server = ['--bootstrap-server', kafka.bootstrapServers]
-  await kafka.createTopic('__transaction_state', [[2]])
-  const begin = async (topic: string) => {
-    await kafka.createTopic(topic, [[1]])
-    const java = await startJavaClients('4.4.0')
-    onTestFinished(() => java.stop())
-    await java.ask(`begin ${kafka.bootstrapServers} ${topic} ${topic}`)
-  }
-  await begin('forgotten')
-  const coordinator = kafka.broker(2)
-  await coordinator.stop()
-  for (const dir of coordinator.logDirs) await coordinator.emptyLogDir(dir)
-  expect(await recovery('declare', '--broker', '2', '--disks', 'emptied', ...server)).toMatchObject({ exit: 0 })
-  await kafka.start(2)
-  await begin('known')
+// Kafka 2.8 cannot list transactions, and a later broker without an authorizer lists them all.
+test.for(['2.8.2', '3.9.2'] as const)(
+  'on Kafka %s, a transaction that its coordinator has lost is told from one that goes on',
+  async (version) => {
+    const config = { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' }
+    const kafka = await startZookeeperCluster({ version, brokers: 2, config })
+    onTestFinished(() => kafka.dispose())
+    const server = ['--bootstrap-server', kafka.bootstrapServers]
+    await kafka.createTopic('__transaction_state', [[2]])
+    const begin = async (topic: string) => {
+      await kafka.createTopic(topic, [[1]])
+      const java = await startJavaClients('4.4.0')
+      onTestFinished(() => java.stop())
+      await java.ask(`begin ${kafka.bootstrapServers} ${topic} ${topic}`)
+    }
+    await begin('forgotten')
+    const coordinator = kafka.broker(2)
+    await coordinator.stop()
+    for (const dir of coordinator.logDirs) await coordinator.emptyLogDir(dir)
+    expect(await recovery('declare', '--broker', '2', '--disks', 'emptied', ...server)).toMatchObject({ exit: 0 })
+    await kafka.start(2)
+    await begin('known')
 
-  const ran = await recovery('recover', '--yes', ...server)
-  expect(ran.exit).toBe(1)
-  const findings = async () => documentOf(await recovery('incident', 'show', '--json', ...server)).totals.transactions
-  expect(await findings()).toEqual([{ topic: 'forgotten', partition: 0, kind: 'open', offset: 0 }])
-  expect(await recovery('recover', '--yes', '--accept', 'mayHaveCommitted', ...server)).toMatchObject({ exit: 0 })
-  expect(await findings()).toBeUndefined()
-})
+    const ran = await recovery('recover', '--yes', ...server)
+    expect(ran.exit).toBe(1)
+    const findings = async () => documentOf(await recovery('incident', 'show', '--json', ...server)).totals.transactions
+    expect(await findings()).toEqual([{ topic: 'forgotten', partition: 0, kind: 'open', offset: 0 }])
+    expect(await recovery('recover', '--yes', '--accept', 'mayHaveCommitted', ...server)).toMatchObject({ exit: 0 })
+    expect(await findings()).toBeUndefined()
+  },
+)

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { OpenInLog, ProducerInLog, TransactionsRead } from '../../kafka/cluster/consumers.js'
 import { knownLeader, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { markerFor, type TransactionImpact, transactionImpact } from './impact.js'
+import { isWholeRead, markerFor, type TransactionImpact, transactionImpact } from './impact.js'
 
 /** The time limit for each read of the transactions. */
 const WITHIN_MS = 10_000
@@ -26,6 +26,10 @@ export interface UnendedTransactions {
    * Transactions whose marker a leader rejects, so that they never end. Their transactional ids cannot be used again.
    */
   readonly stuck: readonly (ProducerInLog & { readonly transactionalId: string })[]
+  /** The partitions that may have further hanging transactions, because their leaders have not answered. */
+  readonly unread: readonly TopicPartition[]
+  /** The partitions that may have further stuck ones, because not all coordinators of their producers were read. */
+  readonly mayBeStuck: readonly TopicPartition[]
 }
 
 /** Reads the leaders' logs and the transaction coordinators, and returns the transactions that will not end. */
@@ -33,18 +37,16 @@ export async function unendedTransactions(
   cluster: TransactionsCluster,
   partitions: readonly TopicPartition[],
 ): Promise<UnendedTransactions> {
-  const { found } = await cluster.readPartitions(partitions)
+  const { found, missing } = await cluster.readPartitions(partitions)
   const leaders = found.flatMap(({ topic, partition, leader }) => {
     const broker = knownLeader(leader)
     return broker === null ? [] : { topic, partition, broker }
   })
-  let { hanging, stuck } = unendedIn(await cluster.transactions(leaders, WITHIN_MS))
-  for (let reads = 1; reads < READS && hanging.length + stuck.length > 0; reads += 1) {
-    const now = unendedIn(await cluster.transactions(leaders, WITHIN_MS))
-    hanging = inBoth(hanging, now.hanging, (one) => `${partitionName(one)} ${one.producerId} ${one.startOffset}`)
-    stuck = inBoth(stuck, now.stuck, (one) => `${one.transactionalId} ${one.producerEpoch}`)
-  }
-  return { hanging, stuck }
+  const unasked = [...missing, ...found.filter(({ leader }) => knownLeader(leader) === null)]
+  let seen = unendedIn(await cluster.transactions(leaders, WITHIN_MS))
+  for (let reads = 1; reads < READS && seen.hanging.length + seen.stuck.length > 0; reads += 1)
+    seen = confirmed(seen, unendedIn(await cluster.transactions(leaders, WITHIN_MS)))
+  return { ...seen, unread: [...unasked, ...seen.unread] }
 }
 
 function unendedIn(read: TransactionsRead): UnendedTransactions {
@@ -59,6 +61,22 @@ function unendedIn(read: TransactionsRead): UnendedTransactions {
       const rejecting = logs.get(transaction.producerId)?.find((inLog) => markerFor(inLog, transaction) === 'rejected')
       return rejecting === undefined ? [] : { ...rejecting, transactionalId: transaction.transactionalId }
     }),
+    unread: read.unreadLogs,
+    mayBeStuck: isWholeRead(read) ? [] : read.producersInLogs,
+  }
+}
+
+/** What two reads in a row both show. What either of them could not read stays unknown. */
+function confirmed(before: UnendedTransactions, now: UnendedTransactions): UnendedTransactions {
+  const keyOf = (one: OpenInLog): string => `${partitionName(one)} ${one.producerId} ${one.startOffset}`
+  const unproven = new Set(before.hanging.filter(({ ends }) => ends === 'unknown').map(keyOf))
+  return {
+    hanging: inBoth(before.hanging, now.hanging, keyOf).map((one) =>
+      unproven.has(keyOf(one)) ? { ...one, ends: 'unknown' } : one,
+    ),
+    stuck: inBoth(before.stuck, now.stuck, (one) => `${one.transactionalId} ${one.producerEpoch}`),
+    unread: [...before.unread, ...now.unread],
+    mayBeStuck: [...before.mayBeStuck, ...now.mayBeStuck],
   }
 }
 

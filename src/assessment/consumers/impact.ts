@@ -169,24 +169,24 @@ export interface TransactionImpact extends Omit<OpenInLog, 'producerEpoch' | 'co
   readonly coordinated: Pick<CoordinatedTransaction, 'transactionalId' | 'state'> | null
   /**
    * Whether the transaction will end by itself. With `yes`, its coordinator ends it once the partition has a leader.
-   * With `no`, the coordinator has ended it already, but the elected log lacks the marker. With `unknown`, not every
-   * coordinator could be read.
+   * With `no`, the coordinator has ended it already, but the elected log lacks the marker. With `unknown`, a
+   * coordinator could not be read, or may hide it.
    */
   readonly ends: 'yes' | 'no' | 'unknown'
 }
 
-export function transactionImpact({
-  openInLogs,
-  coordinated,
-  offline,
-  partitions,
-  notRead,
-}: Pick<TransactionsRead, 'openInLogs' | 'coordinated' | 'offline' | 'partitions' | 'notRead'>): TransactionImpact[] {
-  const allRead = partitions !== null && offline.length === 0 && notRead.length === 0
+export function isWholeRead({ partitions, offline, notRead }: CoordinatorsRead): boolean {
+  return partitions !== null && offline.length === 0 && notRead.length === 0
+}
+
+export function transactionImpact(
+  read: CoordinatorsRead & Pick<TransactionsRead, 'openInLogs' | 'coordinated'>,
+): TransactionImpact[] {
+  const { openInLogs, coordinated } = read
   return openInLogs.map((inLog) => {
     const { producerEpoch: _, coordinatorEpoch: __, ...open } = inLog
     const found = coordinated.find((transaction) => markerFor(inLog, transaction) === 'accepted')
-    if (found === undefined) return { ...open, coordinated: null, ends: allRead ? 'no' : 'unknown' }
+    if (found === undefined) return { ...open, coordinated: null, ends: isWholeRead(read) ? 'no' : 'unknown' }
     return { ...open, coordinated: { transactionalId: found.transactionalId, state: found.state }, ends: 'yes' }
   })
 }

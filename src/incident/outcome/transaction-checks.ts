@@ -26,14 +26,14 @@ const RETRY_MS = 60_000
 export function partitionsToCheckForMarkers(progress: Progress, snapshot: ClusterSnapshot): PartitionState[] {
   const { partitions, readAt } = snapshot
   const { finishedAt, transactions, ledAgain = [] } = progress
-  if (finishedAt === null || !mayUseTransactions(snapshot)) return []
-  const isFirst = transactions === undefined || transactions.checkedAt < finishedAt
+  if (finishedAt === null) return []
+  const isFirst = (transactions === undefined || transactions.checkedAt < finishedAt) && mayUseTransactions(snapshot)
   const truncated = isFirst ? progress.partitions.filter(mayLackRecords) : []
   const pending = transactions?.findings.filter((one) => !isFinal(one) && one.kind !== 'unsupported') ?? []
   const isDue =
     isFirst ||
-    pending.some(({ kind }) => kind !== 'unread') ||
-    readAt.getTime() - transactions.checkedAt.getTime() >= RETRY_MS
+    pending.some(({ kind }) => kind !== 'unsearched') ||
+    readAt.getTime() - (transactions?.checkedAt.getTime() ?? 0) >= RETRY_MS
   const unsettled = isDue ? pending : []
   const names = new Set(
     [...truncated, ...unsettled].map(partitionName).concat(isFirst ? ledAgain.flatMap((led) => led.partitions) : []),

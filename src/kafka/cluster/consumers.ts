@@ -101,6 +101,8 @@ export interface TransactionsRead extends CoordinatorsRead {
   readonly coordinated: readonly CoordinatedTransaction[]
   readonly openInLogs: readonly OpenInLog[]
   readonly producersInLogs: readonly ProducerInLog[]
+  /** The partitions whose replica has not reported its producers. */
+  readonly unreadLogs: readonly TopicPartition[]
 }
 
 /** A producer without transactions that a replica remembers, by default for a day after its newest timestamp. */

@@ -14,9 +14,9 @@ const TOPIC = '__transaction_state'
 
 /**
  * Reads the latest state of each transactional id from the partitions of __transaction_state that one broker leads.
- * This replaces ListTransactions, which brokers before Kafka 3.0 lack. The logs miss no open transaction, because a
+ * ListTransactions can omit ids, and brokers before Kafka 3.0 lack it. The logs miss no open transaction, because a
  * coordinator logs a transaction's partition before the producer may write to it. Returns null unless every log was
- * read to its end.
+ * read to its end, and every record was understood.
  */
 export async function readLoggedTransactions(
   cluster: CoordinatorLogsCluster,
@@ -25,10 +25,12 @@ export async function readLoggedTransactions(
 ): Promise<CoordinatedTransaction[] | null> {
   const deadline = performance.now() + durationMs
   const lastValues = new Map<string, Buffer | null>()
+  let isUnderstood = true
   const accept = (batch: RecordBatch): void => {
     for (const { key, value } of recordsOf(batch)) {
       const record = internalRecord(TOPIC, key, null)
       if (record?.kind === 'transaction') lastValues.set(record.transactionalId, value && Buffer.from(value))
+      else isUnderstood = false
     }
   }
   const { found } = await cluster.readPartitions(indexes.map((partition) => ({ topic: TOPIC, partition })))
@@ -36,8 +38,13 @@ export async function readLoggedTransactions(
   if (led.length < indexes.length) return null
   for (const { state, log } of await fetchableLogsOf(cluster, leader, led, durationMs)) {
     if (log === null) return null
-    const search = { from: log.logStartOffset, end: () => log.logEndOffset, accept }
-    if (!(await searchBatches(cluster, leader, state, search, deadline))) return null
+    const search = {
+      from: log.logStartOffset,
+      end: () => log.logEndOffset,
+      accept,
+      maxFetches: Number.POSITIVE_INFINITY,
+    }
+    if (!(await searchBatches(cluster, leader, state, search, deadline)) || !isUnderstood) return null
   }
   try {
     return [...lastValues].flatMap(([transactionalId, value]) =>
@@ -52,20 +59,20 @@ export async function readLoggedTransactions(
 export type CommitLogCluster = BatchesCluster & Pick<Cluster, 'leaderStarts'>
 
 /**
- * Passes a group's commits from `since` on to `accept`, in their order, until that returns false or the time is over.
- * `state` is the group's partition of __consumer_offsets.
+ * Passes a group's commits from `since` on to `accept`, in their order, until that returns false. `state` is the group's
+ * partition of __consumer_offsets. Returns false if that could not be read so far.
  */
 export async function readLoggedCommits(
   cluster: CommitLogCluster,
   state: PartitionState,
   { group, since, durationMs }: { readonly group: string; readonly since: Date; readonly durationMs: number },
   accept: (commit: LoggedCommit) => boolean,
-): Promise<void> {
+): Promise<boolean> {
   const deadline = performance.now() + durationMs
   const leader = knownLeader(state.leader)
   const log = leader === null ? null : (await fetchableLogsOf(cluster, leader, [state], durationMs))[0]?.log
-  if (log == null) return
-  const from = (await cluster.leaderStarts([state], durationMs, since)).get(state)?.offset ?? log.logEndOffset
+  const from = (await cluster.leaderStarts([state], durationMs, since)).get(state)?.offset
+  if (log == null || from === undefined) return false
   let end = log.logEndOffset
   const acceptBatch = (batch: RecordBatch): void => {
     // Most batches are of other groups, and need no decoding.
@@ -79,5 +86,5 @@ export async function readLoggedCommits(
     }
   }
   const search = { from, end: () => end, accept: acceptBatch, maxFetches: Number.POSITIVE_INFINITY }
-  await searchBatches(cluster, log.broker, state, search, deadline)
+  return searchBatches(cluster, log.broker, state, search, deadline)
 }

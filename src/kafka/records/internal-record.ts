@@ -86,7 +86,7 @@ function committedOffset(value: Buffer): { readonly offset: number; readonly met
   if (version > 4) throw new MalformedMessageError(`version ${version} is not known`)
   const offset = Number(fields.int64())
   if (version >= 3) fields.int32() // leader epoch
-  return { offset, metadata: version >= 4 ? fields.utf8(fields.unsignedVarint() - 1) : stringIn(fields) }
+  return { offset, metadata: stringIn(fields, version >= 4) }
 }
 
 function transactionRecord(key: Buffer, value: Buffer | null): InternalRecord | null {
@@ -115,28 +115,31 @@ interface LoggedTransaction {
 
 /**
  * The transaction in a value of `__transaction_state`, with its partitions.
- * @throws MalformedMessageError unless the value is whole and of version 0, which is the only one before Kafka 3.5
+ * @throws MalformedMessageError unless the value is whole, and of version 0 or of the flexible version 1
  */
 export function loggedTransaction(value: Buffer): LoggedTransaction {
   const fields = new ByteReader(value)
   const version = fields.int16()
   const { state, ...producer } = producerAndState(fields)
-  if (version !== 0 || state === null)
+  if ((version !== 0 && version !== 1) || state === null)
     throw new MalformedMessageError('the transaction is of an unknown version or state')
-  const partitions = arrayIn(fields, () => {
-    const topic = stringIn(fields)
-    return arrayIn(fields, () => ({ topic, partition: fields.int32() }))
+  const isFlexible = version === 1
+  const partitions = arrayIn(fields, isFlexible, () => {
+    const topic = stringIn(fields, isFlexible)
+    const ofTopic = arrayIn(fields, isFlexible, () => ({ topic, partition: fields.int32() }))
+    if (isFlexible && fields.unsignedVarint() > 0) throw new MalformedMessageError('a topic has unknown tagged fields')
+    return ofTopic
   })
   return { ...producer, state, partitions: partitions.flat() }
 }
 
-function stringIn(fields: ByteReader): string {
-  return fields.utf8(fields.int16())
+function stringIn(fields: ByteReader, isFlexible = false): string {
+  return fields.utf8(isFlexible ? fields.unsignedVarint() - 1 : fields.int16())
 }
 
 /** A null array is empty. */
-function arrayIn<Item>(fields: ByteReader, item: () => Item): Item[] {
+function arrayIn<Item>(fields: ByteReader, isFlexible: boolean, item: () => Item): Item[] {
   const items: Item[] = []
-  for (let left = fields.int32(); left > 0; left -= 1) items.push(item())
+  for (let left = isFlexible ? fields.unsignedVarint() - 1 : fields.int32(); left > 0; left -= 1) items.push(item())
   return items
 }

@@ -42,7 +42,7 @@ export async function checkTransactions(
   const partitions = [...due, ...deletedSinceCheck(incident.progress, snapshot)]
   if (partitions.length === 0) return []
   await untilProducersHaveRetried(incident.progress, snapshot.readAt)
-  const findings = await findingsIn(cluster, due, durationMs)
+  const findings = await findingsIn(cluster, due, mayCoordinatorsLackRecords(incident.progress), durationMs)
   return [{ type: 'transactionsChecked', partitions, findings, at: snapshot.readAt }]
 }
 
@@ -61,6 +61,7 @@ async function untilProducersHaveRetried(progress: Progress, now: Date): Promise
 async function findingsIn(
   cluster: TransactionsCluster,
   due: readonly (PartitionState & { readonly broker: number })[],
+  mayLackRecords: boolean,
   durationMs: number,
 ): Promise<TransactionFinding[]> {
   const capabilities = await cluster.capabilities().catch(() => null)
@@ -70,7 +71,7 @@ async function findingsIn(
   const topics = await cluster.transactionalTopics(due, durationMs)
   const used = due.filter(({ topic }) => topics.get(topic) === true)
   const unanswered = due.filter(({ topic }) => !topics.has(topic)).map((state) => findingOf(state, 'unread'))
-  const open = used.length === 0 ? [] : await findUnendedTransactions(cluster, used)
+  const open = used.length === 0 ? [] : await findUnendedTransactions(cluster, used, mayLackRecords)
   const inBatches = await Promise.all(
     [...Map.groupBy(used, ({ broker }) => broker)].map(([broker, states]) =>
       searchLeader(cluster, broker, states, durationMs),
@@ -87,15 +88,20 @@ function findingOf(
   return { topic, partition, kind, offset }
 }
 
-/** Finds the transactions in these partitions that their coordinators will not complete. It never rejects. */
+/**
+ * Finds the transactions in these partitions that their coordinators will not complete. It never rejects.
+ * @param mayLackRecords whether the coordinators may have lost records, without which no transaction gets stuck
+ */
 export function findUnendedTransactions(
   cluster: TransactionsCluster,
   partitions: readonly TopicPartition[],
+  mayLackRecords = false,
 ): Promise<TransactionFinding[]> {
   return unendedTransactions(cluster, partitions).then(
-    ({ hanging, stuck }) => [
+    ({ hanging, stuck, unread, mayBeStuck }) => [
       ...hanging.map((one) => findingOf(one, one.ends === 'no' ? 'open' : 'unread', one.startOffset)),
       ...stuck.map((one) => ({ ...findingOf(one, 'stuck'), transactionalId: one.transactionalId })),
+      ...[...unread, ...(mayLackRecords ? mayBeStuck : [])].map((partition) => findingOf(partition, 'unread')),
     ],
     () => partitions.map((partition) => findingOf(partition, 'unread')),
   )
@@ -111,7 +117,7 @@ async function searchLeader(
   const findings: TransactionFinding[] = []
   for (const { state, log } of await fetchableLogsOf(cluster, broker, states, durationMs)) {
     if (log === null) {
-      findings.push(findingOf(state, 'unread'))
+      findings.push(findingOf(state, 'unsearched'))
       continue
     }
     for (const outage of outageOffsetsOf(log, state.leaderEpoch).slice(-SEARCHED_OUTAGES)) {
@@ -124,7 +130,7 @@ async function searchLeader(
       const isRead = await searchBatches(cluster, broker, state, search, deadline)
       findings.push(...markers.merged.map((offset) => findingOf(state, 'merged', offset)))
       findings.push(...markers.maybeMerged.map((offset) => findingOf(state, 'maybeMerged', offset)))
-      if (!isRead || markers.isAnyOpen) findings.push(findingOf(state, isRead ? 'ending' : 'unread'))
+      if (!isRead || markers.isAnyOpen) findings.push(findingOf(state, isRead ? 'ending' : 'unsearched'))
     }
   }
   return findings

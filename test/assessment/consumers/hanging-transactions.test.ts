@@ -16,7 +16,7 @@ async function hangingIn(reads: readonly (Partial<TransactionsRead> & Pick<Trans
   let read = 0
   const { hanging: found } = await unendedTransactions(
     {
-      readPartitions: async () => ({ found: [{ ...ORDERS, leader: 2 }] }) as never,
+      readPartitions: async () => ({ found: [{ ...ORDERS, leader: 2 }], missing: [] }) as never,
       transactions: async (replicas) => {
         expect(replicas).toEqual([{ ...ORDERS, broker: 2 }])
         const answer = reads[Math.min(read, reads.length - 1)]
@@ -28,6 +28,7 @@ async function hangingIn(reads: readonly (Partial<TransactionsRead> & Pick<Trans
           coordinated: [],
           openInLogs: [],
           producersInLogs: [],
+          unreadLogs: [],
           ...answer,
         }
       },
@@ -41,6 +42,8 @@ it('finds what stays open and no coordinator reports', async () => {
   expect(await hangingIn([{ openInLogs: [open(9, 5)] }])).toEqual([[9, 'no']])
   const isHidden = { openInLogs: [open(9, 5)], notRead: ['transactions may be hidden'] }
   expect(await hangingIn([isHidden])).toEqual([[9, 'unknown']])
+  const [shown, unread] = [{ openInLogs: [open(9, 5)] }, { ...isHidden, notRead: ['timed out'] }]
+  expect(await hangingIn([shown, unread, shown])).toEqual([[9, 'unknown']])
 })
 
 it('takes no transaction of a running producer for one', async () => {
@@ -78,9 +81,10 @@ it.each([
     notRead: [],
     openInLogs: [],
     producersInLogs: [open(9, 5), open(8, 5)],
+    unreadLogs: [],
   })
   const { stuck: found } = await unendedTransactions(
-    { readPartitions: async () => ({ found: [] }), transactions } as never,
+    { readPartitions: async () => ({ found: [], missing: [] }), transactions } as never,
     [ORDERS],
   )
   expect(found.map(({ transactionalId }) => transactionalId)).toEqual(stuck)

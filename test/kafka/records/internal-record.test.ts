@@ -1,11 +1,6 @@
 import { expect, it } from 'vitest'
 import { internalRecord } from '../../../src/kafka/records/internal-record.js'
-
-const int16 = (value: number) => Buffer.from([value >> 8, value & 0xff])
-const int32 = (value: number) => Buffer.from([value >> 24, value >> 16, value >> 8, value].map((byte) => byte & 0xff))
-const int64 = (value: number) => Buffer.concat([int32(0), int32(value)])
-const string = (text: string) => Buffer.concat([int16(text.length), Buffer.from(text)])
-const compact = (text: string) => Buffer.concat([Buffer.from([text.length + 1]), Buffer.from(text)])
+import { compact, int16, int32, int64, string } from './internal-bytes.js'
 
 const commitKey = Buffer.concat([int16(1), string('billing'), string('ledger'), int32(7)])
 const commit = { kind: 'offsetCommit', group: 'billing', topic: 'ledger', partition: 7 }

@@ -26,7 +26,8 @@ export async function performAbort(
     const place = placeOf({ ...open, offset: open.startOffset })
     if (!shown.has(place) || stop.aborted) continue
     // 'no' means that no coordinator will write this transaction's marker.
-    const problem = open.ends === 'no' ? await abort(open, ports) : 'not every coordinator could be read'
+    const problem =
+      open.ends === 'no' ? await abort(open, ports) : 'it is no longer proven that no coordinator will end it'
     if (problem === null) aborted.push(`${place} (producer ${open.producerId})`)
     else problems.set(place, problem)
   }
