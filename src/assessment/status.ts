@@ -7,6 +7,7 @@ import {
   isNoBrokerUp,
   isUnderReplicated,
   type LogDir,
+  mayHideTopics,
   offlineCount,
   type PartitionState,
 } from '../kafka/cluster/snapshot.js'
@@ -67,8 +68,8 @@ export function statusOf(reading: Reading): ClusterStatus {
  * - offline: a partition has no leader, or its leader does not serve.
  * - underReplicated: all partitions are online, but one has a replica that is not in sync.
  * - whole: every replica is in sync.
- * - unknown: the metadata shows every replica in sync, but an ISR names a broker that does not answer, or no controller
- *   keeps the metadata current.
+ * - unknown: the metadata shows every replica in sync, but an ISR names a broker that does not answer, no controller
+ *   keeps the metadata current, or topics may be hidden from this user.
  */
 export type ClusterState = 'offline' | 'underReplicated' | 'whole' | 'unknown'
 
@@ -77,7 +78,8 @@ function stateOf(reading: Reading, underReplicated: readonly PartitionState[]): 
     return 'offline'
   if (underReplicated.length > 0) return 'underReplicated'
   const { snapshot } = reading
-  return snapshot.controller === 'none' || snapshot.partitions.some(silentIsrTest(snapshot)) ? 'unknown' : 'whole'
+  const isInDoubt = snapshot.controller === 'none' || mayHideTopics(snapshot)
+  return isInDoubt || snapshot.partitions.some(silentIsrTest(snapshot)) ? 'unknown' : 'whole'
 }
 
 /** The log directories that are nearly full, the fullest first. */

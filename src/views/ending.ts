@@ -1,7 +1,7 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { leftBrokersText } from '../assessment/left-brokers.js'
 import { type ClusterState, type ClusterStatus, statusOf } from '../assessment/status.js'
-import { offlineCount } from '../kafka/cluster/snapshot.js'
+import { mayHideTopics, offlineCount, refusesTopics } from '../kafka/cluster/snapshot.js'
 import { count, counted } from '../lib/text/wording.js'
 import { earlierIncidentLine, totalLossLine } from './cost-facts.js'
 import { type Document, sentences } from './document.js'
@@ -24,6 +24,7 @@ export function endingView(assessment: Assessment, summary: IncidentSummary): En
   const document = [
     ...sentences([totalLossLine(summary.totals.lostEntirely)], 'danger'),
     ...stateReached(status, assessment.steps.length === 0 ? 'No step is left' : 'Only the replication is left'),
+    ...sentences([unlistedText(snapshot)], 'warning'),
     ...sentences(serviceFaultTexts(assessment), 'offline'),
     ...sentences([...serviceNoteTexts(assessment), nearlyFullText(snapshot)], 'warning'),
     ...sentences([leftBrokersText(assessment)]),
@@ -31,6 +32,12 @@ export function endingView(assessment: Assessment, summary: IncidentSummary): En
     ...summary.earlier.flatMap((one) => [{ line: '' }, ...sentences([earlierIncidentLine(one)])]),
   ]
   return { state: status.state, document }
+}
+
+function unlistedText(snapshot: ClusterStatus['snapshot']): string | null {
+  if (!mayHideTopics(snapshot)) return null
+  const advice = refusesTopics(snapshot) ? 'Use a login with Describe on all topics' : 'Run this again'
+  return `The brokers may not have listed every topic, so further partitions may be offline. ${advice}.`
 }
 
 function stateReached(status: ClusterStatus, opening: string): Document {
@@ -41,6 +48,8 @@ function stateReached(status: ClusterStatus, opening: string): Document {
     const left = `${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'}`
     return sentences([`${opening}, but ${left} no leader.`], 'warning')
   }
+  if (mayHideTopics(snapshot))
+    return sentences([`${opening} for the ${counted(partitions.length, 'listed partition')}.`])
   if (partitions.length === 0) return sentences([`${opening}. ${NO_TOPICS}`])
   const all = partitions.length === 1 ? 'The partition has' : `All ${count(partitions.length)} partitions have`
   return sentences([`${opening}. ${all} a leader. ${stateText(status)}`], status.state === 'whole' ? 'ok' : 'warning')

@@ -139,9 +139,11 @@ export function allIsWellText(assessment: Assessment): string {
   const { current, earlier } = shownOutcomes(assessment)
   const kinds = [current, ...earlier].map(({ kind }) => kind)
   const { snapshot, service } = assessment.reading
+  const [kind, ofOutcome] = EXCEPTIONS.find(([kind]) => kinds.includes(kind)) ?? []
   const exceptions = [
-    EXCEPTIONS.find(([kind]) => kinds.includes(kind))?.[1],
+    ofOutcome,
     skippingGroupsText(assessment) !== '' && 'those groups',
+    current.isUnchecked && kind !== 'unknown' && 'what could not be checked',
     nearlyFullDirsOf(snapshot).length > 0 && 'the disk space',
     Boolean(service?.notes.length) && 'those notes',
   ].filter(Boolean)

@@ -27,7 +27,7 @@ interface ExitOptions {
  * 1. It is 1 if the outage is over, but has cost something that must be reported, such as lost records.
  * 2. If the one step of `--step` has run, its own result counts.
  * 3. It is 3 if no broker answers.
- * 4. It is 0 if the outage is over and clients are served, even if replicas still have to be moved. Otherwise it is 1,
+ * 4. It is 0 if the outage is over and clients are known to be served, even if replicas still have to be moved. Otherwise it is 1,
  *    also if the run has ended because a step needs a decision.
  */
 export function recoverExit(run: FinishedRun, options: ExitOptions): number {
@@ -39,8 +39,11 @@ export function recoverExit(run: FinishedRun, options: ExitOptions): number {
   // were not confirmed counts as finished.
   const hasEnded =
     run.turn === 'next' || (run.turn === 'decision' && options.step === undefined && isOutageOver(run.last))
-  // `failsForOutcome` has dealt with losses. Partitions that do not serve their clients fail every run but a dry run.
-  return hasEnded && (options.dryRun || shortfallOf(run.last) !== 'unserved') ? EXIT.done : EXIT.failed
+  // `failsForOutcome` has dealt with losses. Partitions that do not serve their clients, or that may be hidden from
+  // this user, fail every run but a dry run.
+  const shortfall = shortfallOf(run.last)
+  const isServed = shortfall !== 'unserved' && shortfall !== 'unlisted'
+  return hasEnded && (options.dryRun || isServed) ? EXIT.done : EXIT.failed
 }
 
 /** Whether the run has found the outage over, and fails for the outcome of this incident or of an earlier one. */

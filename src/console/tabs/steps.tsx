@@ -209,6 +209,7 @@ function stepDetails(row: StepRow | undefined, path: DryRunPreview | null, hasRe
 
 const SHORTFALLS: Readonly<Record<Shortfall, string>> = {
   unserved: 'No step can help',
+  unlisted: 'Not all topics could be checked',
   failed: 'Online, but records are lost',
   blocked: 'Online, but clients are blocked',
   workLeft: 'Online, but work is left',

@@ -1,4 +1,5 @@
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
+import { groupsText } from '../../kafka/cluster/coordinators.js'
 import type { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { offsetsIn } from '../../kafka/replication/ranges.js'
@@ -110,11 +111,14 @@ export function affectedGroupsOf(
 }
 
 /** Why more groups may be affected than `affectedGroupsOf` finds. */
-export function doubtsAboutGroupsOf({ partitions, groupsNotRead = [] }: Progress): Omit<ConsumerReport, 'groups'> {
+export function doubtsAboutGroupsOf(progress: Progress): Omit<ConsumerReport, 'groups'> {
+  const { partitions, ledAgain = [], groupsNotRead = [], undatedGroups = [] } = progress
   const unchecked = partitions.filter(
     ({ topic, cut, truncations }) =>
       concernsGroups(topic) && (truncations?.some(({ isChecked }) => !isChecked) ?? cut.length > 0),
   )
+  // No other replica can show that such a log has returned shorter, so only a group's commit would.
+  const isUnwitnessed = groupsNotRead.length > 0 && ledAgain.some(({ unwitnessedOn }) => unwitnessedOn !== undefined)
   const causes = groupsNotRead.length > 0 ? groupsNotRead : [`the groups of ${someNames(unchecked)} have not been read`]
   return {
     lostCommits: partitions.flatMap(({ topic, partition, truncations = [] }) =>
@@ -122,8 +126,15 @@ export function doubtsAboutGroupsOf({ partitions, groupsNotRead = [] }: Progress
         ? { partition, groups: [...new Set(truncations.flatMap(({ coordinated = [] }) => coordinated))] }
         : [],
     ),
-    notRead: unchecked.length === 0 ? [] : causes,
+    notRead: [
+      ...(unchecked.length === 0 && !isUnwitnessed ? [] : causes),
+      ...(undatedGroups.length === 0 ? [] : [undatedText(undatedGroups)]),
+    ],
   }
+}
+
+function undatedText(groups: readonly string[]): string {
+  return `${groupsText('group', groups)} may skip records in further partitions that the power loss has shortened. Only the times of the commits show that, and they could not be read. Keep the consumers stopped, check that this user has Read on ${OFFSETS_TOPIC} and on their topics, and run recover again`
 }
 
 /** Reports what the incident's truncations mean for consumers. */
@@ -137,8 +148,10 @@ export function consumersField(consumers: ConsumerReport): { readonly consumers?
   return groups.length + lostCommits.length + notRead.length === 0 ? {} : { consumers }
 }
 
-/** Whether a group is known to be at risk of skipping records, or the last reading of the groups has missed some. */
-export function maySkipRecords({ groupsNotRead = [] }: Progress, report: ConsumerReport | undefined): boolean {
-  if (report === undefined) return false
-  return (report.notRead.length > 0 && groupsNotRead.length > 0) || report.groups.some(({ skips }) => skips > 0)
+/** Whether groups may skip records unnoticed, because the last attempt to read them has failed for some. */
+export function areGroupsUnchecked(
+  { groupsNotRead = [], undatedGroups = [] }: Progress,
+  report: ConsumerReport | undefined,
+): boolean {
+  return undatedGroups.length > 0 || (groupsNotRead.length > 0 && report !== undefined && report.notRead.length > 0)
 }

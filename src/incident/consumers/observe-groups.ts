@@ -1,5 +1,5 @@
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
-import { INTERNAL_TOPICS, sameTopic, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { INTERNAL_TOPICS, sameTopic, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { leaderShortenedByCommits } from '../losses/unknown-losses.js'
 import { withUnwitnessedLogsDoubted } from '../losses/unwitnessed-logs.js'
@@ -33,6 +33,11 @@ export function partitionsToFollow({ partitions }: Progress): WatchedPartition[]
   )
 }
 
+/** Whether the partition has a truncation whose offset is unknown. */
+export function isUnplaced({ truncations = NONE }: WatchedPartition): boolean {
+  return truncations.some(({ offset }) => offset === null)
+}
+
 /** Whether groups read the topic, or keep their commits in it. */
 export function concernsGroups(topic: string): boolean {
   return topic === OFFSETS_TOPIC || !INTERNAL_TOPICS.has(topic)
@@ -53,6 +58,7 @@ export function observeGroups(progress: Progress, reading: GroupsReading): Progr
     ),
   )
   const shortened = new Set<number>()
+  const unplaced: TopicPartition[] = []
   const partitions = progress.partitions.map((watched): WatchedPartition => {
     const read = reading.partitions.get(watched)
     if (read === undefined || (watched.state !== null && !sameTopic(watched.state, read.state.topicId))) return watched
@@ -64,6 +70,7 @@ export function observeGroups(progress: Progress, reading: GroupsReading): Progr
       const updated = withCommits(truncation, watched, read, isWhole, withLostCommits)
       return named.size === 0 ? updated : { ...updated, coordinated: [...named].sort() }
     })
+    if (read.state.leader !== null && read.commits.length > 0 && isUnplaced(watched)) unplaced.push(watched)
     const isOffline = read.state.leader === null && watched.state?.leader === null
     const commits = isOffline ? [...byGroup([...(watched.commits ?? []), ...read.commits]).values()] : NONE
     if (truncations === undefined && commits.length === 0) return watched
@@ -72,7 +79,10 @@ export function observeGroups(progress: Progress, reading: GroupsReading): Progr
     for (const broker of leaders) shortened.add(broker)
     return withUnknownLossOn(after, leaders, 'maybeShortened')
   })
-  return withUnwitnessedLogsDoubted({ ...progress, partitions, groupsNotRead: reading.notRead }, shortened)
+  const groupsNotRead = reading.notRead.concat(
+    unplaced.length === 0 ? [] : `the leaders of ${someNames(unplaced)} have not reported where their new logs begin`,
+  )
+  return withUnwitnessedLogsDoubted({ ...progress, partitions, groupsNotRead }, shortened)
 }
 
 function byGroup<Entry extends Commit>(entries: readonly Entry[]): Map<string, Entry> {

@@ -20,16 +20,19 @@ export const PRODUCER_RETRIES_MS = 120_000
 
 /**
  * The groups that have consumed records which no log has, each with the offsets from which those are missing. A power
- * loss does that, and may have shortened their other partitions too.
+ * loss does that, and may have shortened their other partitions too. A group that was moved back in the known ones
+ * stays listed until its commit times have been read.
  */
-export function groupsHitByPowerLoss({ partitions }: Progress): Map<string, PartitionOffset[]> {
+export function groupsHitByPowerLoss({ partitions, undatedGroups = NONE }: Progress): Map<string, PartitionOffset[]> {
   // The loss of a whole log has another cause, and its first commit would not date a power loss.
   const shortened = partitions.filter((watched) => watched.lost === undefined && offsetsShownOnlyByCommits(watched) > 0)
   const groups = new Map<string, PartitionOffset[]>()
   for (const { topic, partition, truncations = NONE } of shortened) {
     for (const { offset, groups: some, isOfEarlierIncident } of truncations) {
       if (offset === null || isOfEarlierIncident) continue
-      const beyond = some.filter((one) => isPending(one) && one.committed !== null && one.shareStart === undefined)
+      const beyond = some
+        .filter((one) => isPending(one) || undatedGroups.includes(one.group))
+        .filter((one) => one.committed !== null && one.shareStart === undefined)
       for (const { group } of beyond) addTo(groups, group, { topic, partition, offset })
     }
   }

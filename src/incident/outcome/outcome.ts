@@ -1,12 +1,12 @@
 import { faultyPartitionsOf } from '../../kafka/cluster/service.js'
-import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { mayHideTopics, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { reachabilityOf } from '../../kafka/replication/reachability.js'
-import { maySkipRecords } from '../consumers/consumer-report.js'
+import { areGroupsUnchecked } from '../consumers/consumer-report.js'
 import type { Incident, Progress } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
 import { replaysOwedBy } from './earlier-incidents.js'
 import { isOpen, isRecent, isSettled, stillReported } from './lifecycle.js'
-import { awaitsRepair } from './replica-checks.js'
+import { awaitsRepair, hasUncomparedReplicas } from './replica-checks.js'
 import { type IncidentTotals, knownLossesOf, lostWithoutConsent, totalsOf } from './totals.js'
 
 /**
@@ -15,7 +15,8 @@ import { type IncidentTotals, knownLossesOf, lostWithoutConsent, totalsOf } from
  * - blocked: a transaction that no coordinator will end stops read_committed consumers, or its producer.
  * - lost: records are gone that the operator gave up or that only a group's commit shows, or a whole log is.
  * - differs: in-sync replicas have different records.
- * - unknown: a replica that may have held more records was not read, or no reading has seen an unclean election.
+ * - unknown: a replica that may have held more records was not read, no reading has seen an unclean election, or a
+ *   check could not run.
  * - replayOwed: saved records are not in their topics.
  * - servesAborted: a leader may serve records of an aborted transaction.
  * - servesDeleted: a leader serves records that had been deleted.
@@ -40,7 +41,9 @@ export interface Outcome {
   /** Null while steps are left, which makes the outcome provisional. */
   readonly finishedAt: Date | null
   readonly totals: IncidentTotals
-  /** Whether clients are still affected by something that a closing step, or their owner, has to put right. */
+  /** Whether a check could not run whose findings would need action. */
+  readonly isUnchecked: boolean
+  /** Whether clients are, or may be, still affected by something that a closing step or their owner has to put right. */
   readonly needsAction: boolean
   /**
    * Whether `recover` fails for this incident. An irreparable loss fails one run, and a repairable fault fails every
@@ -57,15 +60,18 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
   const transactions = new Set(totals.transactions?.map(({ kind }) => kind))
   const isBlocked = transactions.has('open') || transactions.has('stuck')
   const servesDeleted = totals.servedAgain?.some(({ provenEnd }) => provenEnd !== undefined) === true
+  const skipsRecords = totals.consumers?.groups.some(({ skips }) => skips > 0) === true
+  const isUnchecked =
+    transactions.has('unread') || areGroupsUnchecked(progress, totals.consumers) || hasUncomparedReplicas(progress)
   const needsAction =
-    awaitsRepair(progress) ||
-    (isRecent(progress, now) && (isBlocked || servesDeleted || maySkipRecords(progress, totals.consumers)))
+    awaitsRepair(progress) || (isRecent(progress, now) && (isBlocked || servesDeleted || skipsRecords || isUnchecked))
+  const isInDoubt = isUnchecked || transactions.has('unsearched') || transactions.has('unsupported')
   const applies: readonly (readonly [OutcomeKind, boolean])[] = [
     ['failed', hasLoss || isOverwritten],
     ['blocked', isBlocked],
     ['lost', lostEntirely.length > 0 || partitions.some(({ givenUp, shownByCommits }) => givenUp ?? shownByCommits)],
     ['differs', totals.differing !== undefined],
-    ['unknown', totals.unknown > 0 || totals.mayDiffer !== undefined || transactions.has('unread')],
+    ['unknown', totals.unknown > 0 || totals.mayDiffer !== undefined || isInDoubt],
     ['replayOwed', partitions.some(({ unreplayed }) => unreplayed !== undefined)],
     ['servesAborted', transactions.has('merged') || transactions.has('maybeMerged')],
     ['servesDeleted', totals.servedAgain !== undefined],
@@ -75,6 +81,7 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
     kind: applies.find(([, isTrue]) => isTrue)?.[0] ?? 'recovered',
     finishedAt: progress.finishedAt,
     totals,
+    isUnchecked,
     needsAction,
     failsRecover: isOverwritten || needsAction || (hasLoss && progress.hasUnreportedLoss === true),
   }
@@ -126,16 +133,17 @@ export function unservedPartitionsOf({ snapshot, service }: Reading): TopicParti
 }
 
 /**
- * Why a recovery has not succeeded. `unserved` means that a partition is offline or fails its clients. For `workLeft`,
- * see `Outcome.needsAction`.
+ * Why a recovery has not succeeded. `unserved` means that a partition is offline or fails its clients, and
+ * `unlisted` that this is unknown for topics which the brokers may not have listed. For `workLeft`, see `Outcome.needsAction`.
  */
-export type Shortfall = 'unserved' | 'failed' | 'blocked' | 'workLeft'
+export type Shortfall = 'unserved' | 'unlisted' | 'failed' | 'blocked' | 'workLeft'
 
 /** Why a recovery that has no steps left is still not a success, or null if it is one. Every front end uses this. */
 export function shortfallOf(assessed: { incident: Incident; reading: Reading }): Shortfall | null {
   const { snapshot, service } = assessed.reading
   const isOffline = snapshot.partitions.some(({ leader }) => leader === null)
   if (isOffline || service?.faults.length || unservedPartitionsOf(assessed.reading).length > 0) return 'unserved'
+  if (mayHideTopics(snapshot)) return 'unlisted'
   const { kind, needsAction } = shownOutcomes(assessed).current
   return kind === 'failed' || kind === 'blocked' ? kind : needsAction ? 'workLeft' : null
 }

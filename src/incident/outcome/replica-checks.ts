@@ -160,6 +160,14 @@ export function awaitsRepair(progress: Progress): boolean {
   return progress.repairs !== undefined || progress.partitions.some(hasDifferingReplica)
 }
 
+/** Whether replicas that may differ are in sync, and so can lead, although their batches could not be compared. */
+export function hasUncomparedReplicas({ partitions }: Progress): boolean {
+  return partitions.filter(isInDoubt).some(({ state, check }) => {
+    const { isr = NONE } = state ?? {}
+    return isr.length > 1 && isr.some((broker) => check?.compared.includes(broker) !== true)
+  })
+}
+
 /** Replaces the unfinished repairs of these partitions with `added`. */
 export function withRepairs(
   { repairs: before = NONE, ...progress }: Progress,

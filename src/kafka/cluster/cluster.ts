@@ -33,7 +33,7 @@ export interface Cluster {
    * Reads the log start offsets from these partitions' leaders. One request covers 2,000 partitions, so it is cheap. It
    * never fails as a whole: a partition that was not read is missing from the result.
    *
-   * @param since asks for the first record at or after this time instead. A log without one is missing too.
+   * @param since asks for the first record at or after this time instead. A log without one has the offset Infinity.
    */
   leaderStarts(partitions: readonly PartitionState[], durationMs: number, since?: Date): Promise<PartitionMap<LogStart>>
   /**

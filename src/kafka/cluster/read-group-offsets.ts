@@ -65,6 +65,7 @@ export async function readGroupOffsets(
     const { link, timeLeft, notRead } = reading
     const allowed = await readClusterOperations(link, timeLeft())
     if (allowed.get('DESCRIBE') === false) mayHide = true
+    if (!allowed.has('DESCRIBE')) notRead('it did not report whether this user may list all groups')
     if (!(await hasLoadedGroups(reading, led))) return notRead('it is still loading its groups')
     const body = await onceLoaded(timeLeft, () =>
       link.request(ListGroups, { statesFilter: [] }, { timeoutMs: timeLeft() }),

@@ -46,6 +46,9 @@ export async function readLeaderOffsets(
       try {
         if ((await session.identity(broker, link)).kind === 'wrong') return
         await listOffsets(link, group, timestamp, timeLeft, ({ partition, errorCode, offset, leaderEpoch }) => {
+          // No record is as new as this time.
+          if (errorCode === 0 && offset < 0n && timestamp >= 0n)
+            offsets.set(partition, { offset: Number.POSITIVE_INFINITY, epoch: null })
           if (errorCode !== 0 || offset < 0n || offset > BEYOND_EVERY_LOG) return
           offsets.set(partition, { offset: offsetFromWire(offset), epoch: leaderEpoch < 0 ? null : leaderEpoch })
         })

@@ -250,7 +250,7 @@ function activeController(read: QuorumRead, named: number | null): ClusterSnapsh
 }
 
 function topicProblem(topic: string, errorCode: number): ReadProblem {
-  return { code: 'unreadable', broker: null, text: `topic ${topic}: metadata gave error ${errorCode}` }
+  return { code: 'uncheckedTopics', broker: null, text: `topic ${topic}: metadata gave error ${errorCode}` }
 }
 
 function brokerProblem({ id, state, host, error }: Broker): ReadProblem | null {

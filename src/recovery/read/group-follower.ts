@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { type Assessment, assessing, hasBroker } from '../../assessment/assessment.js'
 import { isOffered } from '../../assessment/closing/closing-steps.js'
 import type { Step } from '../../assessment/steps/step.js'
@@ -16,13 +17,17 @@ import { nullIfUnanswered } from '../../kafka/protocol/transport/transport-error
 import { offsetsIn } from '../../kafka/replication/ranges.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
+import { endsShownByLateCommits, partitionsWithUnreadCommits } from './late-commits.js'
 import { sumOfLeaderEpochs } from './leader-epochs.js'
 import { type GroupsCluster, readGroups } from './read-groups.js'
 import { endsShownByCommitTimes } from './reused-offsets.js'
 import { type LogsCluster, tearEvents } from './tears.js'
 import { withFindings } from './with-findings.js'
 
-/** The pause between two background reads of the groups. A change of leader ends it early. */
+/**
+ * The pause between two background reads of the groups, which a change of leader ends early. A failed read of their
+ * commit times is repeated after the same pause.
+ */
 const REST_MS = 10_000
 /** How long a dry run waits for a read of the groups that is in progress. */
 const DRY_RUN_WAIT_MS = 500
@@ -49,6 +54,7 @@ export class GroupFollower {
   #hasWaited = false
   /** The incident in which each group's commit times were read. That can take a whole partition of __consumer_offsets. */
   readonly #dated = new Map<string, Progress['id']>()
+  #retryAtMs = 0
   #last: { readonly leaders: string; readonly atMs: number } | null = null
 
   constructor(private readonly inOutage: InOutage = 'briefly') {}
@@ -60,16 +66,25 @@ export class GroupFollower {
     before: Assessment,
   ): Promise<Assessment> {
     const assessment = await this.#withCommits(cluster, stores, before)
-    if (assessment === before || isPressing(assessment)) return assessment
     const { progress } = assessment.incident
+    const { readAt } = assessment.reading.snapshot
+    const { undatedGroups = [] } = progress
+    const isRetry = undatedGroups.length > 0 && hasBroker(assessment) && isRecent(progress, readAt)
+    if ((assessment === before && !isRetry) || isPressing(assessment)) return assessment
     const groups = [...groupsHitByPowerLoss(progress)].filter(([group]) => this.#dated.get(group) !== progress.id)
-    if (groups.length === 0) return assessment
-    const ends = await endsShownByCommitTimes(cluster, assessment, groups).catch(nullIfUnanswered)
-    if (ends === null) return assessment
-    for (const [group] of groups) this.#dated.set(group, progress.id)
-    const events = await tearEvents(assessment, ends, cluster)
-    if (events.length === 0) return assessment
-    return this.#withCommits(cluster, stores, await withFindings(stores, assessment, events))
+    const isResting = isRetry && performance.now() < this.#retryAtMs
+    if ((groups.length === 0 && !isRetry) || isResting) return assessment
+    const names = groups.map(([group]) => group)
+    const read = await endsShownByCommitTimes(cluster, assessment, groups).catch(nullIfUnanswered)
+    const { ends, undated } = read ?? { ends: [], undated: names }
+    for (const group of names) if (!undated.includes(group)) this.#dated.set(group, progress.id)
+    this.#retryAtMs = performance.now() + REST_MS
+    const tears = await tearEvents(assessment, ends, cluster)
+    const dating = isDeepStrictEqual(undated, undatedGroups)
+      ? []
+      : [{ type: 'groupsDated', undated, at: readAt } as const]
+    const informed = await withFindings(stores, assessment, [...tears, ...dating])
+    return tears.length === 0 ? informed : this.#withCommits(cluster, stores, informed)
   }
 
   async #withCommits(cluster: GroupsCluster, stores: IncidentStores, assessment: Assessment): Promise<Assessment> {
@@ -78,15 +93,23 @@ export class GroupFollower {
     const { progress } = assessment.incident
     if (!hasBroker(assessment) || (assessment.request?.kind !== 'rewind' && !isRecent(progress, snapshot.readAt)))
       return assessment
-    const wanted = partitionsToFollow(progress).flatMap((watched) => findPartition(snapshot.partitions, watched) ?? [])
+    const late = partitionsWithUnreadCommits(assessment)
+    const followed = partitionsToFollow(progress).flatMap(
+      (watched) => findPartition(snapshot.partitions, watched) ?? [],
+    )
+    const wanted = [...new Set([...followed, ...(late ?? [])])]
+    const isDue = wanted.length > 0 || late !== null
     const isAwaited = inOutage === 'awaited' || !isPressing(assessment)
-    const fresh =
-      wanted.length > 0 && isAwaited ? await Promise.all([readGroups(cluster, wanted), this.#underWay]) : null
-    if (wanted.length > 0 && !isAwaited) await this.#readInOutage(cluster, wanted, assessment)
+    const fresh = isDue && isAwaited ? await Promise.all([readGroups(cluster, wanted), this.#underWay]) : null
+    if (isDue && !isAwaited) await this.#readInOutage(cluster, wanted, assessment)
     const readings = [...this.#arrived.splice(0), ...(fresh === null ? [] : [fresh[0]])]
-    if (wanted.length === 0 || readings.length === 0) return assessment
+    const newest = readings.at(-1)
+    if (!isDue || newest === undefined) return assessment
     const events = readings.map((reading) => ({ type: 'groupsRead', reading, at: snapshot.readAt }) as const)
-    const { incident } = await withFindings(stores, assessment, events)
+    const ends = await endsShownByLateCommits(cluster, assessment, late ?? [], newest)
+    // A truncation has to be known before the commits can be compared with it.
+    const tears = await tearEvents(assessment, ends, cluster)
+    const { incident } = await withFindings(stores, assessment, [...tears, ...events])
     if (offsetsKnownOnlyFromCommits(incident.progress) === offsetsKnownOnlyFromCommits(progress))
       return { ...assessment, incident }
     // The commits have changed how many offsets are known to be missing from the logs, so the steps may change too.

@@ -7,11 +7,14 @@ import type { Alarm } from '../../incident/detectors/alarm.js'
 import { withRememberedAlarms } from '../../incident/detectors/alarms.js'
 import { type IncidentStores, notKept, recordApplied } from '../../incident/incident-stores.js'
 import { isOpen } from '../../incident/outcome/lifecycle.js'
+import { hasPlacedTruncation } from '../../incident/outcome/unplaced-truncations.js'
 import { hasNewUnseenElection } from '../../incident/outcome/unseen-elections.js'
 import type { IncidentEvent } from '../../incident/state/event.js'
-import type { Incident } from '../../incident/state/progress.js'
+import type { Incident, Progress } from '../../incident/state/progress.js'
 import type { Reading } from '../../incident/state/reading.js'
 import { observing, update } from '../../incident/update.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { type ClusterSnapshot, mayHideTopics } from '../../kafka/cluster/snapshot.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import type { IncidentPorts } from './ports.js'
 
@@ -33,7 +36,8 @@ type AssessPorts = IncidentStores &
 /**
  * Merges one poll of the cluster (a reading) into what this machine has stored about the incident, and derives the
  * alarms and recovery steps from both. If the state cannot be stored, the steps are still returned, with an alarm.
- * Nothing is stored for a healthy cluster, unless an incident is open or an unclean election shows one.
+ * Nothing is stored for a healthy cluster, unless an incident is open, an unclean election shows one, or a log that
+ * could not be read before shows where it was truncated.
  * @param trouble why the stored state could not be loaded. The reading is then not stored.
  * @param complete adds checks that depend on the steps, before the result is stored
  */
@@ -58,11 +62,11 @@ export async function observeAndAssess(
   }
   if (trouble !== null) return troubled(trouble)
   if (before.remembered.trouble !== undefined) return advice
-  if (
-    advice.steps.length === 0 &&
-    !isOpen(before.progress) &&
-    !hasNewUnseenElection(before.progress, incident.progress)
-  ) {
+  const isNews =
+    isOpen(before.progress) ||
+    hasNewUnseenElection(before.progress, incident.progress) ||
+    hasPlacedTruncation(before.progress, incident.progress)
+  if (advice.steps.length === 0 && (!isNews || mayHideOutage(before.progress, reading.snapshot))) {
     return { ...advice, reading, incident: { ...incident, progress: before.progress } }
   }
   const advised: IncidentEvent = {
@@ -76,6 +80,14 @@ export async function observeAndAssess(
   return recordApplied(ports, reading.snapshot.clusterId, [observed, advised], applied).then(
     (recorded) => ({ ...advice, reading, incident: recorded }),
     (error: unknown) => troubled(notKept(error)),
+  )
+}
+
+/** Whether a partition that was offline is not listed, and may only be hidden. Such a reading must not finish its incident. */
+function mayHideOutage({ partitions }: Progress, snapshot: ClusterSnapshot): boolean {
+  return (
+    mayHideTopics(snapshot) &&
+    partitions.some((watched) => watched.state?.leader === null && !findPartition(snapshot.partitions, watched))
   )
 }
 

@@ -5,6 +5,7 @@ import { unreadableLogLookup } from '../../incident/disks/mounts.js'
 import { keepFacts, loadFacts, notKept, recordedLogs } from '../../incident/incident-stores.js'
 import { hasNothingToWipe } from '../../incident/origin/nothing-to-wipe.js'
 import { canOrderStarts, isOpen } from '../../incident/outcome/lifecycle.js'
+import { partitionsWithUnplacedTruncation } from '../../incident/outcome/unplaced-truncations.js'
 import { NO_PROGRESS } from '../../incident/state/progress.js'
 import type { Reading } from '../../incident/state/reading.js'
 import { impairedIn } from '../../incident/state/service-history.js'
@@ -100,6 +101,7 @@ export async function readAssessment(
     isUnreadable: unreadableLogLookup(known),
     alsoRead: (snapshot) => [
       ...onlinePartitionsToRead(snapshot, known, startOf),
+      ...partitionsWithUnplacedTruncation(stored.progress, snapshot),
       ...(options.alsoRead?.(snapshot) ?? []),
     ],
   })

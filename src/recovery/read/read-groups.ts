@@ -47,7 +47,9 @@ async function readOrReject(cluster: GroupsCluster, wanted: readonly PartitionSt
     if (commits.has(partitionName(state))) consumed.push(state)
     else partitions.set(state, { state, log: null, commits: NONE })
   }
-  const states = consumed.length === 0 ? [] : (await cluster.readPartitions(consumed, { elr: false })).found
+  const { found: states, missing } =
+    consumed.length === 0 ? { found: [], missing: [] } : await cluster.readPartitions(consumed, { elr: false })
+  for (const { text } of missing) notRead.add(text)
   const leaders = states.flatMap((state) =>
     typeof state.leader === 'number' ? { ...state, replicas: [state.leader] } : [],
   )

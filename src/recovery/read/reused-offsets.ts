@@ -27,7 +27,8 @@ interface CommitInLog extends LoggedCommit {
 }
 
 /**
- * Finds the ends of torn logs that only the times of commits show (incident/consumers/reused-offsets.ts).
+ * Finds the ends of torn logs that only the times of commits show (incident/consumers/reused-offsets.ts). `undated` are
+ * the groups for which a read has failed, so that they may be beyond further ends.
  * @param groups for each group, the offsets from which it has consumed records that no log has
  * @throws TransportError
  */
@@ -35,26 +36,38 @@ export async function endsShownByCommitTimes(
   cluster: CommitLogCluster,
   assessment: Assessment,
   groups: readonly (readonly [string, readonly PartitionOffset[]])[],
-): Promise<LoadedEnd[]> {
+): Promise<{ readonly ends: LoadedEnd[]; readonly undated: string[] }> {
   const { snapshot } = assessment.reading
   const ofGroups = await Promise.all(groups.map((group) => readCommitsAtPowerLoss(cluster, assessment, ...group)))
-  const consumed = snapshot.partitions.filter((state) => ofGroups.some((commits) => commits.in(state).length > 0))
+  const consumed = snapshot.partitions.filter((state) => ofGroups.some(({ commits }) => commits.in(state).length > 0))
   const logs = [...Map.groupBy(consumed, ({ leader }) => knownLeader(leader))].map(([leader, states]) =>
-    leader === null ? [] : fetchableLogsOf(cluster, leader, states, CONSUMERS_WITHIN_MS),
+    leader === null
+      ? states.map((state) => ({ state, log: null }))
+      : fetchableLogsOf(cluster, leader, states, CONSUMERS_WITHIN_MS),
   )
+  const unread: PartitionState[] = []
   const toDate = (await Promise.all(logs)).flat().flatMap(({ state, log }): CommitInLog[] => {
-    if (log === null) return []
+    if (log === null) {
+      unread.push(state)
+      return []
+    }
     const possibleTears = datableTearsIn(log)
     return ofGroups
-      .flatMap((commits) => commitsToDate(possibleTears, commits.in(state)))
+      .flatMap(({ commits }) => commitsToDate(possibleTears, commits.in(state)))
       .filter((commit) => !isBeyondKnownTruncation(assessment.incident.progress, commit))
       .map((commit) => ({ ...commit, state, possibleTears, logEndOffset: log.logEndOffset }))
   })
   // A consumer commits all its partitions at once, so there are few different timestamps.
-  const found = [...Map.groupBy(toDate, ({ timestamp }) => timestamp)].map(([timestamp, some]) =>
-    endsMissedBy(cluster, timestamp, some),
+  const found = await Promise.all(
+    [...Map.groupBy(toDate, ({ timestamp }) => timestamp)].map(([timestamp, some]) =>
+      endsMissedBy(cluster, timestamp, some),
+    ),
   )
-  return (await Promise.all(found)).flat()
+  const allUnread = unread.concat(found.flatMap((one) => one.unread))
+  const undated = ofGroups.filter(
+    ({ commits, isRead }) => !isRead || allUnread.some((state) => commits.in(state).length > 0),
+  )
+  return { ends: found.flatMap(({ ends }) => ends), undated: undated.map(({ group }) => group) }
 }
 
 async function readCommitsAtPowerLoss(
@@ -62,13 +75,14 @@ async function readCommitsAtPowerLoss(
   assessment: Assessment,
   group: string,
   missingFrom: readonly PartitionOffset[],
-): Promise<CommitsAtPowerLoss> {
+): Promise<{ readonly group: string; readonly commits: CommitsAtPowerLoss; readonly isRead: boolean }> {
   const coordinators = assessment.reading.snapshot.partitions.filter(({ topic }) => topic === OFFSETS_TOPIC)
   const coordinator = coordinators[coordinatingPartition(group, coordinators.length)]
   const commits = new CommitsAtPowerLoss(missingFrom)
   const wanted = { group, since: tearsSearchedSince(assessment), durationMs: CONSUMERS_WITHIN_MS }
-  if (coordinator !== undefined) await readLoggedCommits(cluster, coordinator, wanted, (commit) => commits.add(commit))
-  return commits
+  const isRead =
+    coordinator !== undefined && (await readLoggedCommits(cluster, coordinator, wanted, (one) => commits.add(one)))
+  return { group, commits, isRead }
 }
 
 /** The ends of the torn logs that these commits, all of one time, have missed. The in-sync replicas have the leader's log. */
@@ -76,16 +90,23 @@ async function endsMissedBy(
   cluster: CommitLogCluster,
   timestamp: number,
   commits: readonly CommitInLog[],
-): Promise<LoadedEnd[]> {
+): Promise<{ readonly ends: LoadedEnd[]; readonly unread: PartitionState[] }> {
   const states = [...new Set(commits.map(({ state }) => state))]
   const newer = await cluster.leaderStarts(states, CONSUMERS_WITHIN_MS, new Date(timestamp))
   const maybeNewer = await cluster.leaderStarts(states, CONSUMERS_WITHIN_MS, new Date(timestamp - PRODUCER_RETRIES_MS))
-  return commits.flatMap(({ state, possibleTears, logEndOffset, offset: committed }) => {
+  const unread: PartitionState[] = []
+  const ends = commits.flatMap(({ state, possibleTears, logEndOffset, offset: committed }) => {
+    const [first, earlier] = [newer.get(state), maybeNewer.get(state)]
+    if (first === undefined || earlier === undefined) {
+      unread.push(state)
+      return []
+    }
     const offset = tearAfterCommit(possibleTears, {
       committed,
-      newer: newer.get(state)?.offset ?? logEndOffset,
-      maybeNewer: maybeNewer.get(state)?.offset ?? logEndOffset,
+      newer: Math.min(first.offset, logEndOffset),
+      maybeNewer: Math.min(earlier.offset, logEndOffset),
     })
     return offset === null ? [] : { state, offset, brokers: state.isr }
   })
+  return { ends, unread }
 }

@@ -2,6 +2,8 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js'
 import { PRODUCER_RETRY_MS } from '../../../src/salvage/produce/retries.js'
+import { transactionRecord } from '../../kafka/records/internal-bytes.js'
+import { logAsCoordinator } from '../internal-topics.js'
 import { played } from '../played.js'
 
 const ABORT = ['recover', '--yes', '--accept', 'mayHaveCommitted']
@@ -67,7 +69,8 @@ test('a user who may not see __transaction_state is told that the transactions a
   const refuse = [{ resource: 'TOPIC', operation: 'DESCRIBE', name: '__transaction_state' }]
   const night = await outageOf('output', { transactions: endingAt(15), refuse })
   await night.run('declare', '--broker', '1', '--disks', 'gone')
-  const { stdout } = await night.run('recover', '--yes', '--accept', 'betterMissing')
+  const { exit, stdout } = await night.run('recover', '--yes', '--accept', 'betterMissing')
+  expect(exit).toBe(1)
   expect(stdout).toMatch(/Not checked: the transactions of output-0.*__transaction_state/s)
 })
 
@@ -104,4 +107,81 @@ test('producers get their time to retry before the check, if the coordinators ha
   await night.run('declare', '--broker', '1', '--disks', 'gone')
   await night.run('recover', '--yes', '--accept', 'betterMissing,internalTopic')
   expect(lastAt.get('DescribeProducers')! - lastAt.get('ElectLeaders')!).toBeGreaterThanOrEqual(PRODUCER_RETRY_MS)
+})
+
+const STATE = '__transaction_state'
+const BILLING = { transactionalId: 'billing', producerId: 7 }
+
+/** An outage that loses nothing has just ended. A transaction is open in output-0, which broker 1 leads. */
+async function withReturnedLeader(transaction: object, more: object = {}) {
+  const led = (partition: number, broker: number, end: number) => {
+    const logs = { [broker]: { ...log(end), ...(end === 0 && { epochs: [] }) } }
+    return { partition, assignment: [broker], leader: broker, leaderEpoch: 0, isr: [broker], logs }
+  }
+  const night = await played({
+    clusterId: 'SIMULATED-hidden',
+    brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/data'] })),
+    topics: [
+      { name: 'output', partitions: [led(0, 1, 10), led(1, 3, 10)] },
+      { name: STATE, partitions: [led(0, 2, 0)] },
+    ],
+    transactions: [{ ...BILLING, ...transaction }],
+    ...more,
+  })
+  for (const broker of [1, 3]) await night.simulator.apply({ brokerDown: broker })
+  await night.run('status')
+  for (const broker of [1, 3]) await night.simulator.apply({ brokerUp: broker })
+  return night
+}
+
+const OPEN = { topic: 'output', partition: 0, start: 5 }
+const RUNNING = { state: 'Ongoing', partitions: [OPEN] }
+const HANGING = { state: 'CompleteCommit', partitions: [{ ...OPEN, endMarker: 15 }] }
+const WITHOUT_READ = { refuse: [{ resource: 'TOPIC', operation: 'READ', name: STATE }] }
+
+test.for([
+  ['runs, and the log has it in version 0', RUNNING, 'Ongoing', 0, {}, [0, false]],
+  ['runs, and the log has it in version 1', RUNNING, 'Ongoing', 1, {}, [0, false]],
+  ['runs, and the log may not be read', RUNNING, 'Ongoing', 1, WITHOUT_READ, [1, false]],
+  ['has ended, as the log shows', HANGING, 'CompleteCommit', 1, {}, [0, true]],
+  ['has ended, and the log may not be read', HANGING, 'CompleteCommit', 1, WITHOUT_READ, [1, false]],
+] as const)(
+  'a hidden transaction is aborted only with proof: it %s',
+  async ([, given, state, version, more, result]) => {
+    const night = await withReturnedLeader({ ...given, refused: true }, more)
+    const states = (['Ongoing', state] as const).map((one) => transactionRecord(BILLING, one, 'output', version))
+    await logAsCoordinator(night, STATE, states)
+    expect([(await night.run(...ABORT)).exit, night.writes.includes('WriteTxnMarkers')]).toEqual(result)
+  },
+)
+
+test('a log of __transaction_state with an unknown record proves nothing', async () => {
+  const night = await withReturnedLeader({ ...RUNNING, refused: true })
+  await night.simulator.apply({ appendRecords: { topic: STATE, partition: 0, records: 1 } })
+  expect([(await night.run(...ABORT)).exit, night.writes.includes('WriteTxnMarkers')]).toEqual([1, false])
+})
+
+test('a coordinator that names the producer is proof, without its log', async () => {
+  const night = await withReturnedLeader(HANGING, WITHOUT_READ)
+  expect([(await night.run(...ABORT)).exit, night.writes.includes('WriteTxnMarkers')]).toEqual([0, true])
+})
+
+test.for([
+  ['one of two leaders', { api: 'DescribeProducers', broker: 1, closeConnection: true }],
+  ['the partition', { api: 'DescribeProducers', topic: 'output', partition: 0, error: ErrorCode.KAFKA_STORAGE_ERROR }],
+  ['the coordinator', { api: 'ListTransactions', closeConnection: true }],
+] as const)('recover fails while %s does not answer, and then aborts at once', async ([, fault]) => {
+  const night = await withReturnedLeader(HANGING)
+  night.simulator.addFault(fault)
+  expect([(await night.run(...ABORT)).exit, night.writes.includes('WriteTxnMarkers')]).toEqual([1, false])
+  night.simulator.clearFaults()
+  expect([(await night.run(...ABORT)).exit, night.writes.includes('WriteTxnMarkers')]).toEqual([0, true])
+})
+
+test('a leader that falls silent between two reads has not ended its transaction', async () => {
+  const night = await withReturnedLeader(HANGING)
+  night.beforeEachRequest(async (api) => {
+    if (api === 'ListTransactions') night.simulator.addFault({ api: 'DescribeProducers', closeConnection: true })
+  })
+  expect([(await night.run(...ABORT)).exit, night.writes.includes('WriteTxnMarkers')]).toEqual([1, false])
 })

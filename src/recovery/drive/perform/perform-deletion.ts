@@ -120,7 +120,9 @@ async function recordsWithinRetention(
         other.logStartOffset >= offset &&
         other.sizeBytes >= retentionBytes
       if (evidence.replicas.map(reportedLog).some(isFullWithout)) continue
-      const ranges = within(rangesOf(log), kept?.get({ topic, partition })?.offset ?? 0, offset)
+      // Kafka finds no recent record in a log without timestamps either, so that does not show that all have expired.
+      const firstKept = kept?.get({ topic, partition })?.offset ?? 0
+      const ranges = within(rangesOf(log), Number.isFinite(firstKept) ? firstKept : 0, offset)
       if (ranges.length > 0) records.push({ topic, partition, replicas: [{ broker: log.broker, ranges }] })
     }
   }

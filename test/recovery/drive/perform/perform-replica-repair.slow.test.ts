@@ -45,6 +45,19 @@ test('a differing replica fails every run until it is repaired, also if that ste
   await expectRepaired(night, [1, 2, 4])
 })
 
+test('in-sync replicas that could not be compared fail every run until they are', async () => {
+  const night = await withDifference()
+  night.beforeEachRequest(async (api) => {
+    if (api === 'AlterPartitionReassignments')
+      night.simulator.addFault({ api: 'Fetch', broker: 1, topic: 't', error: ErrorCode.TOPIC_AUTHORIZATION_FAILED })
+  })
+  await night.run(...REPAIR)
+  const { exit, stdout } = await night.run('recover', '--yes', '--json')
+  expect([exit, JSON.parse(stdout).totals.mayDiffer.length]).toEqual([1, 1])
+  night.simulator.clearFaults()
+  await expectRepaired(night, [1, 2, 4])
+})
+
 test.each([false, true])('time does not settle a differing replica (a later outage: %s)', async (hasOutage) => {
   const night = await withDifference()
   await night.run('recover', '--step', 'repairReplicas', '--skip')
