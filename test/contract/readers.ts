@@ -100,6 +100,6 @@ export function readerOf(path: string): Reader | undefined {
 export function contentsOf(file: string): object {
   if (file.endsWith('.jsonl')) return entriesByRoute(file)
   const { kind, format, placementsVersion, sha256, checksum, ...contents } = JSON.parse(readFileSync(file, 'utf8'))
-  const isPacked = format === 2 && file.includes('/seen/incident-')
-  return isPacked ? { ...contents, partitions: unpackedPartitions(contents.partitions) } : contents
+  const mayBePacked = format >= 2 && file.includes('/seen/incident-')
+  return mayBePacked ? { ...contents, partitions: unpackedPartitions(contents.partitions) } : contents
 }

@@ -52,6 +52,7 @@ const SAMPLES: Readonly<Record<string, readonly string[]>> = {
   '--host-log-dirs': ['/data/a,/data/b', '/data/{broker}'],
   '--host-prefix': ["'ssh {host} sudo -n'", `'["docker","exec","-i","kafka-{broker}"]'`],
   '--kubernetes': ['shop', 'shop/kafka'],
+  '--move-rate': ['0', '1000000', '20MiB'],
   '--replay-rate': ['1000000', '20MiB'],
   '--skip-replay': ['a,b'],
   '--refresh-ms': ['200'],

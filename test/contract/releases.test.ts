@@ -16,7 +16,7 @@ import { missingFrom, shapeOf, valueAt, withoutAdvice } from './shape.js'
 import { lastDocument, setStage, startExecutable, wordsOf } from './stage.js'
 import { replayWrite } from './writes.js'
 
-const RELEASES = ['22750e41', 'a1a74a9f', '8fdefc8a', '456514c2', '457d897e', '78c58f5d', '784faa60']
+const RELEASES = ['22750e41', 'a1a74a9f', '8fdefc8a', '456514c2', '457d897e', '78c58f5d', '784faa60', 'ae6d839c']
 const FOLDER = new URL('releases/', import.meta.url)
 
 /** `simulate` needs a process to send a signal to; everything else is quicker in this one. */
@@ -36,20 +36,28 @@ const recordingOf = (release: string): Recording => JSON.parse(readFileSync(new 
 const hasIncident = ({ files }: Pick<RecordedStory, 'files'>) =>
   Object.keys(files).some((path) => /incident|export|inspection/.test(path))
 
-/** Parts of an incident record expire, so the test's clock runs on from the last time in the files. */
-function continueFromLastTime(files: Files): void {
-  const times = JSON.stringify(files).match(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z/g) ?? []
-  const now = Math.max(...times.map(Date.parse)) + 1_000
-  vi.useFakeTimers({ now, toFake: ['Date'], shouldAdvanceTime: true, advanceTimeDelta: 1 })
+/**
+ * Makes the stage at the time of its story. The simulator dates its records back from its start, so it starts before the
+ * first incident in the files. Parts of an incident record expire, so the clock then runs on from the last time in them.
+ */
+async function inItsTime<Stage>(files: Files, makeStage: () => Promise<Stage>): Promise<Stage> {
+  const found = [...JSON.stringify(files).matchAll(/("id\\":\\")?(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z)/g)]
+  const timeOf = ([, , time = '']: RegExpExecArray) => Date.parse(time)
+  const last = Math.max(...found.map(timeOf))
+  const began = Math.min(last, ...found.filter(([, id]) => id !== undefined).map(timeOf))
+  vi.useFakeTimers({ now: began - 5_000, toFake: ['Date'], shouldAdvanceTime: true, advanceTimeDelta: 1 })
   onTestFinished(() => void vi.useRealTimers())
+  const stage = await makeStage()
+  vi.setSystemTime(last + 1_000)
+  return stage
 }
 
 describe.each(RELEASES)('release %s', (release) => {
   const { commands, scenarios, stories } = recordingOf(release)
 
   async function restored({ scenario, env, files, times = {}, history }: RecordedStory) {
-    if (hasIncident({ files })) continueFromLastTime(files)
-    const stage = await setStage(scenarios[scenario]!, env)
+    const makeStage = () => setStage(scenarios[scenario]!, env)
+    const stage = await (hasIncident({ files }) ? inItsTime(files, makeStage) : makeStage())
     writeFiles(stage.work, files, stage.fill)
     writeTimes(stage.work, { ...timesOfServerLogs(files), ...times })
     for (const past of history) await ('frame' in past ? replayWrite(stage.simulator, past) : stage.apply(past))
@@ -170,6 +178,20 @@ const openedOf = (release: string): string[] =>
   recordingOf(release)
     .stories.filter(hasIncident)
     .flatMap(({ files }) => Object.entries(files).flatMap(([path, text]) => (readerOf(path) ? `${path} ${text}` : [])))
+
+test('the files of release ae6d839c that are opened whole have disk readings, declarations and emptied logs', () => {
+  const opened = openedOf('ae6d839c')
+  const contents = [
+    /incident-\S+ \{"format":3.*"disks":\[\{[^}]*"readAt"/,
+    /incident-\S+ \{"format":3.*"disks":\[\{[^}]*"inspectedAt"/,
+    /incident-\S+ \{"format":3.*"looks":\[\{/,
+    /incident-\S+ \{"format":3.*\n\["\w/,
+    /seen-empty-\S+ .*"seenEmpty":\[\{/,
+    /seen-empty-\S+ .*"unreadDisks":\[\{/,
+    ...['down', 'returned', 'past'].map((phase) => new RegExp(`seen-empty-\\S+ .*"phase":"${phase}"`)),
+  ]
+  expect(contents.filter((content) => !opened.some((file) => content.test(file)))).toEqual([])
+})
 
 test('the files of release 784faa60 that are opened whole have its further keys', () => {
   const opened = openedOf('784faa60')
