@@ -1,11 +1,14 @@
 import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { destroysDisk, drawIncident, EVENT_KINDS, FIRST_QUORUM_SEED } from './draw.js'
+import { destroysDisk, drawIncident, EVENT_KINDS, FIRST_GAP_SEED, FIRST_QUORUM_SEED } from './draw.js'
 
 const incidents = Array.from({ length: 600 }, (_, seed) => drawIncident(seed))
 const outages = incidents.flatMap((incident) => incident.outages)
 const ofQuorum = Array.from({ length: 1_000 }, (_, index) => drawIncident(FIRST_QUORUM_SEED + index)).filter(
   ({ quorum }) => quorum !== undefined,
+)
+const withGap = Array.from({ length: 300 }, (_, index) => drawIncident(FIRST_GAP_SEED + index)).filter(
+  ({ gap }) => gap !== undefined,
 )
 
 test('the seeds that documents name keep their incidents', () => {
@@ -14,7 +17,8 @@ test('the seeds that documents name keep their incidents', () => {
 })
 
 test('every event is drawn', () => {
-  const events = [...outages, ...ofQuorum.flatMap((incident) => incident.outages)].flat()
+  const gaps = withGap.map(({ gap }) => gap!.events)
+  const events = [...outages, ...ofQuorum.flatMap((incident) => incident.outages), ...gaps].flat()
   expect(new Set(events.map(({ kind }) => kind))).toEqual(new Set(EVENT_KINDS))
 })
 
@@ -36,6 +40,11 @@ test('each kind of quorum is drawn with each version and front end', () => {
     JSON.stringify([version, mode, quorum, frontEnd]),
   )
   expect(new Set(setups).size).toBe(2 * 2 * 4 * 3)
+})
+
+test('a gap is drawn after each part of a recovery in each mode, and lies between two outages', () => {
+  expect(new Set(withGap.map(({ mode, gap }) => `${mode} ${gap!.after}`)).size).toBe(3 * 3)
+  expect(new Set(withGap.map((incident) => incident.outages.length))).toEqual(new Set([2]))
 })
 
 test('an incident of the quorum takes or damages the log of a voter, and leaves a broker its disks', () => {

@@ -24,11 +24,17 @@ const WEIGHTS = {
 }
 /** Only an incident of the quorum has these. */
 const QUORUM_KINDS = ['wipe', 'corrupt', 'create'] as const
-export type EventKind = keyof typeof WEIGHTS | (typeof QUORUM_KINDS)[number]
-export const EVENT_KINDS = [...Object.keys(WEIGHTS), ...QUORUM_KINDS] as EventKind[]
+/** Only a gap has these. */
+const GAP_KINDS = ['colleague', 'repair', 'expire', 'roll', 'renew'] as const
+export type EventKind = keyof typeof WEIGHTS | (typeof QUORUM_KINDS)[number] | (typeof GAP_KINDS)[number]
+export const EVENT_KINDS = [...Object.keys(WEIGHTS), ...QUORUM_KINDS, ...GAP_KINDS] as EventKind[]
+/** The events that hit no particular broker. */
+const OF_CLUSTER: readonly EventKind[] = ['blackout', 'create', 'colleague', 'repair', 'expire', 'roll']
 
 /** From this seed on, every second incident is one of the quorum. The lower seeds have none, and keep what they draw. */
 export const FIRST_QUORUM_SEED = 1_000
+/** From this seed on, two incidents of five have a gap. The lower seeds keep what they draw. */
+export const FIRST_GAP_SEED = 100_000
 /** The id that the harness gives the first dedicated controller. */
 const FIRST_CONTROLLER = 100
 
@@ -52,6 +58,14 @@ export interface IncidentEvent {
   readonly isSudden?: boolean
 }
 
+/** The time between two outages, in which the operator does not run the program. */
+export interface Gap {
+  /** When the operator leaves the first outage: after `status`, at the first approval, or once it is recovered. */
+  readonly after: 'status' | 'questions' | 'recovery'
+  /** They leave every broker running. */
+  readonly events: readonly IncidentEvent[]
+}
+
 /** A cluster, the means of its operator, and what goes wrong. */
 export interface Incident {
   readonly version: string
@@ -73,12 +87,15 @@ export interface Incident {
   readonly mounts: boolean
   /** Whether the operator accepts the copy of a log. */
   readonly copy: boolean
-  /** Each outage is recovered and judged before the next begins. */
+  /** Each outage is recovered and judged before the next begins, unless the operator leaves it for the gap. */
   readonly outages: readonly (readonly IncidentEvent[])[]
+  /** It follows the first outage. */
+  readonly gap?: Gap
 }
 
 export function drawIncident(seed: number): Incident {
   const random = new Random(seed)
+  if (seed >= FIRST_GAP_SEED && random.chance(0.4)) return drawGapIncident(random)
   return seed >= FIRST_QUORUM_SEED && random.chance(0.5) ? drawQuorumIncident(random) : drawBrokerIncident(random)
 }
 
@@ -108,6 +125,37 @@ function drawBrokerIncident(random: Random): Incident {
     copy: random.chance(0.5),
     outages,
   }
+}
+
+function drawGapIncident(random: Random): Incident {
+  for (;;) {
+    const incident = drawBrokerIncident(random)
+    const [first = [], drawn] = incident.outages
+    // Work by hand remedies no checkpoint, and a supervisor would do that work first.
+    if (incident.brokers === 1 || first.some(({ kind }) => kind === 'zero' || kind === 'supervisor')) continue
+    const after = random.weighted({ status: 1, questions: 2, recovery: 2 })
+    const kinds: EventKind[] = [
+      ...(after !== 'recovery' && random.chance(0.5) ? (['colleague'] as const) : []),
+      'repair',
+      ...random.shuffled(['expire', 'roll', 'renew'] as const).slice(0, random.between(0, 2)),
+    ]
+    const events = kinds.map((kind) => ({ kind, broker: random.between(1, 3) }))
+    const broker = first.find(destroysDisk)?.broker ?? random.pick(brokersHit(first))!
+    const second = drawn ?? (random.chance(0.6) ? drawLoneLeader(random, broker) : [{ kind: 'stop', broker } as const])
+    return { ...incident, outages: [first, second], gap: { after, events } }
+  }
+}
+
+/** This broker acknowledges records alone, and dies. The others return without them. */
+function drawLoneLeader(random: Random, broker: number): IncidentEvent[] {
+  const [first = 1, second = 2] = random.shuffled([1, 2, 3].filter((id) => id !== broker))
+  return [
+    { kind: 'stop', broker: first, isSudden: true },
+    { kind: 'stop', broker: second },
+    { kind: 'kill', broker, isSudden: true },
+    { kind: random.weighted({ panic: 1, restart: 1 }), broker: second, isSudden: true },
+    { kind: 'restart', broker: first },
+  ]
 }
 
 /** The program rebuilds a quorum on its hosts, so this operator always has ssh. */
@@ -263,5 +311,5 @@ function isSupervised(events: readonly IncidentEvent[]): boolean {
 
 export function eventText({ kind, broker, detail }: IncidentEvent): string {
   if (kind === 'supervisor') return `${kind} ${detail} s`
-  return [kind, kind !== 'blackout' && kind !== 'create' && broker, detail].filter(Boolean).join(' ')
+  return [kind, !OF_CLUSTER.includes(kind) && broker, detail].filter(Boolean).join(' ')
 }

@@ -33,6 +33,8 @@ interface Scene {
   readonly witness: Witness
   readonly metadata: MetadataWitness
   readonly load: LiveLoad
+  /** A colleague recovers the cluster with another state folder. */
+  callColleague(): Promise<void>
   log(line: string): void
 }
 
@@ -93,13 +95,26 @@ const EVENTS: Readonly<Record<EventKind, Happening>> = {
 
   async panic(scene, broker) {
     await restart(scene, broker)
-    const { partitions } = await scene.machines.view()
-    const offline = [...partitions.values()].filter(({ leader }) => leader === null)
-    const topicPartitions = [...new Set(offline.map(({ topic }) => topic))].map((topic) => ({
-      topic,
-      partitions: offline.filter((one) => one.topic === topic).map(({ partition }) => partition),
-    }))
-    await askEach(scene, (one) => one.ask(ElectLeaders, { electionType: 1, topicPartitions, timeoutMs: 5_000 }))
+    await electUncleanly(scene)
+  },
+
+  colleague: (scene) => scene.callColleague(),
+  repair,
+
+  async expire(scene) {
+    for (const { id } of scene.machines.kafka.brokers) await deleteOldRecords(scene, id)
+  },
+
+  async roll({ machines }) {
+    for (const { id } of machines.kafka.brokers) {
+      await machines.stop(id)
+      await startAll(machines)
+    }
+  },
+
+  async renew(scene, broker) {
+    await EVENTS.replace(scene, broker, '')
+    await repair(scene)
   },
 
   async move(scene, { id }) {
@@ -155,13 +170,7 @@ const EVENTS: Readonly<Record<EventKind, Happening>> = {
     const { brokers } = machines.kafka
     await Promise.all(brokers.map(({ id }) => machines.crash(id)))
     for (const broker of brokers) await tearLogs(scene, broker, how)
-    await atMost(async () => {
-      // In ZooKeeper mode, a broker exits at its start while its previous session lasts.
-      for (const { id } of brokers) await machines.start(id)
-      const { serving, partitions } = await machines.view()
-      const isInSync = ({ leader, isr, replicas }: Leadership) => leader !== null && isr.length === replicas.length
-      return serving.size === brokers.length && [...partitions.values()].every(isInSync)
-    })
+    await startAll(machines)
     await settle(machines)
   },
 
@@ -188,21 +197,9 @@ const EVENTS: Readonly<Record<EventKind, Happening>> = {
       }
     }),
 
-  async purge({ machines, witness }, { id }) {
-    const { partitions } = await machines.view()
-    const purged = [...partitions].filter(([, { topic, leader }]) => leader === id && /^(clicks|trimmed)$/.test(topic))
-    await Promise.all(
-      purged.map(async ([name, { topic, partition }]) => {
-        const records = await witness.logOf(id, name)
-        const start = (records.at(-1)?.offset ?? 0) - KEPT_OFFSETS
-        if (start <= 0) return
-        const request = machines.kafka.deleteRecords(topic, partition, start, id)
-        const [{ status }] = await Promise.allSettled([request])
-        const values = records.flatMap(({ offset, value }) => (offset < start ? (value ?? []) : []))
-        witness.noteDeletion(name, values, status === 'fulfilled')
-      }),
-    )
-    await machines.crash(id)
+  async purge(scene, { id }) {
+    await deleteOldRecords(scene, id)
+    await scene.machines.crash(id)
   },
 
   async retention({ machines }, { id, logDirs }) {
@@ -215,6 +212,62 @@ const EVENTS: Readonly<Record<EventKind, Happening>> = {
 async function restart({ machines }: Scene, { id }: TestBroker): Promise<void> {
   await machines.start(id)
   await settle(machines)
+}
+
+/** Starts every broker, and waits until all replicas are in sync. `meanwhile` runs whenever all brokers serve. */
+function startAll(machines: Machines, meanwhile = async () => {}): Promise<void> {
+  const { brokers } = machines.kafka
+  return atMost(async () => {
+    // In ZooKeeper mode, a broker exits at its start while its previous session lasts.
+    for (const { id } of brokers) await machines.start(id)
+    const { serving, partitions } = await machines.view()
+    if (serving.size < brokers.length) return false
+    await meanwhile()
+    const isInSync = ({ leader, isr, replicas }: Leadership) => leader !== null && isr.length === replicas.length
+    return [...partitions.values()].every(isInSync)
+  })
+}
+
+/** Work by hand, without the program: new machines for lost hosts, restarts for all that is unwell, and forced elections. */
+async function repair(scene: Scene): Promise<void> {
+  const { machines } = scene
+  const { serving } = await machines.view()
+  for (const { id, logDirs } of machines.kafka.brokers) {
+    if (machines.lost.has(id)) machines.replaceHost(id)
+    if (serving.get(id)?.length === logDirs.length) continue
+    await machines.stop(id)
+    for (const logDir of logDirs) machines.repair(logDir)
+  }
+  // The first wait can end while brokers are still starting.
+  await startAll(machines, () => electUncleanly(scene))
+  await startAll(machines, () => electUncleanly(scene))
+}
+
+async function electUncleanly(scene: Scene): Promise<void> {
+  const { partitions } = await scene.machines.view()
+  const offline = [...partitions.values()].filter(({ leader }) => leader === null)
+  const topicPartitions = [...new Set(offline.map(({ topic }) => topic))].map((topic) => ({
+    topic,
+    partitions: offline.filter((one) => one.topic === topic).map(({ partition }) => partition),
+  }))
+  await askEach(scene, (one) => one.ask(ElectLeaders, { electionType: 1, topicPartitions, timeoutMs: 5_000 }))
+}
+
+/** Sends DeleteRecords for some partitions that this broker leads. */
+async function deleteOldRecords({ machines, witness }: Scene, id: number): Promise<void> {
+  const { partitions } = await machines.view()
+  const purged = [...partitions].filter(([, { topic, leader }]) => leader === id && /^(clicks|trimmed)$/.test(topic))
+  await Promise.all(
+    purged.map(async ([name, { topic, partition }]) => {
+      const records = await witness.logOf(id, name)
+      const start = (records.at(-1)?.offset ?? 0) - KEPT_OFFSETS
+      if (start <= 0) return
+      const request = machines.kafka.deleteRecords(topic, partition, start, id)
+      const [{ status }] = await Promise.allSettled([request])
+      const values = records.flatMap(({ offset, value }) => (offset < start ? (value ?? []) : []))
+      witness.noteDeletion(name, values, status === 'fulfilled')
+    }),
+  )
 }
 
 function tearLogs({ witness }: Scene, broker: TestBroker, how: string): Promise<void> {

@@ -74,6 +74,14 @@ export interface QuorumEvidence {
   readonly voters: ReadonlyMap<number, boolean> | null
 }
 
+/** What the program may still report of the time before this outage. */
+export interface GapEvidence {
+  /** The brokers that have lost a disk in the first outage or in the gap. */
+  readonly emptiedBrokers: readonly number[]
+  /** The operator left the first outage unfinished, so the summary can count its records too. */
+  readonly isContinued: boolean
+}
+
 export interface Evidence {
   readonly partitions: readonly PartitionEvidence[]
   /** The partitions without a serving leader when the operator came. */
@@ -83,6 +91,8 @@ export interface Evidence {
   /** Why real clients cannot write, read or commit afterwards. Null: they can. */
   readonly clientFailure: string | null
   readonly quorum?: QuorumEvidence
+  /** Only the outage after a gap has it. */
+  readonly gap?: GapEvidence
   /** When the evidence was complete, in ms since the epoch. */
   readonly takenAt: number
 }

@@ -67,6 +67,8 @@ const TESTIMONY: Testimony = {
   shown: '',
 }
 
+const GAP = { emptiedBrokers: [1], isContinued: false }
+
 type Change = Partial<PartitionEvidence & Evidence & Testimony>
 
 function verdictWith(change: Change, before?: Testimony): Verdict {
@@ -114,6 +116,8 @@ test.for<[string, Change]>([
   ['records that have expired', { ...HIDDEN_LOSS, retentionMs: 500 }],
   ['a value that compaction has removed', { isCompacted: true, served: [2, 6, 5] }],
   ['an alarm about a disk that was emptied', { shown: 'Broker 1 has an emptied log', emptiedBrokers: [1] }],
+  ['the loss of a disk before a gap', { shown: 'broker 1 lost its disk', gap: GAP }],
+  ['a truncation from before a gap', { ...summary(ALL_SAVED, 2, '3  2  2  -'), gap: { ...GAP, isContinued: true } }],
   [
     'a reported loss on a disk that no one can read',
     {
@@ -201,6 +205,8 @@ test.for<[keyof Verdict, string, Change]>([
   ['true', 'hides lost records', HIDDEN_LOSS],
   ['true', 'too few truncated offsets', HIDDEN_LOSS],
   ['true', 'too many truncated offsets', summary(ALL_SAVED, 2, '3  2  2  -')],
+  ['true', 'too many truncated offsets', { ...summary(ALL_SAVED, 2, '3  2  2  -'), gap: GAP }],
+  ['true', 'hides lost records', { ...HIDDEN_LOSS, gap: { ...GAP, isContinued: true } }],
   [
     'true',
     'too many missing offsets',
@@ -219,6 +225,7 @@ test.for<[keyof Verdict, string, Change]>([
   ['true', '"all is well" after the loss of 2', HIDDEN_LOSS],
   ['true', 'status shows offline partitions', { lastStatus: TESTIMONY.firstStatus }],
   ['quiet', 'is said of an intact disk', { shown: 'the data of brokers 1\nand 2 is lost', emptiedBrokers: [1] }],
+  ['quiet', 'is said of an intact disk', { shown: 'Broker 1 serves an emptied log', gap: GAP }],
   ['quiet', 'LOST ENTIRELY is said', summary(ALL_SAVED, 2, 'ALL  2  2  -')],
   ['quiet', 'an alarm outlasts', { lastStatus: 'DANGER  Broker 1 has a shorter log.' }],
   ['quiet', '"unknown" is said of logs that could be read', DOUBTED],

@@ -149,14 +149,14 @@ function dryRunFaults({ dryRuns, fates }: Case): Faults {
   })
 }
 
-function summaryFaults({ fates, summary, postMortem, stuck }: Case): Faults {
+function summaryFaults({ fates, summary, postMortem, stuck, gap }: Case): Faults {
   const eachRow = (fault: string, detail: (row: PrintedRow, one: Fates) => string | number | false) =>
     listed(fault, fates, (one) => detail(rowOf(postMortem, one), one))
-  const overstated = [
-    eachRow(
-      'the summary denies the loss of acknowledged records',
-      ({ name }, { gone }) => postMortem?.proven.names.includes(name) === true && gone,
-    ),
+  const denied = eachRow(
+    'the summary denies the loss of acknowledged records',
+    ({ name }, { gone }) => postMortem?.proven.names.includes(name) === true && gone,
+  )
+  const miscounted = [
     eachRow(
       'the summary counts too many truncated offsets',
       (row, { truncated: { most } }) => row.truncated > most && `${row.truncated} for ${most}`,
@@ -174,6 +174,7 @@ function summaryFaults({ fates, summary, postMortem, stuck }: Case): Faults {
         (replayed < least || replayed > most) && `${replayed} for ${least}`,
     ),
   ]
+  const overstated = gap?.isContinued === true ? [denied] : [denied, ...miscounted]
   // Only the summary of a recovery that has ended claims to be complete.
   if (stuck !== null) return overstated
   const notCompared = postMortem?.notCompared ?? []
@@ -302,6 +303,7 @@ function falseAlarms({
   shown,
   saidBefore,
   emptiedBrokers,
+  gap,
   fates,
   postMortem,
   lastStatus,
@@ -321,7 +323,9 @@ function falseAlarms({
   const isWell = stuck === null && clientFailure === null && sum(fates, (one) => one.gone + one.differing) === 0
   return [
     ...accusations.map(([words, brokers = '']) => {
-      const isFalse = brokers.split(/\D+/).some((id) => !emptiedBrokers.includes(Number(id)))
+      // A loss before this outage stays true as history, but is no reason for an alarm or a question.
+      const emptied = [...emptiedBrokers, ...(words.includes(' lost ') ? (gap?.emptiedBrokers ?? []) : [])]
+      const isFalse = brokers.split(/\D+/).some((id) => !emptied.includes(Number(id)))
       return isFalse && `"${words}" is said of an intact disk`
     }),
     listed(
@@ -338,8 +342,8 @@ function hasSurvived({ evidence: { damagedOn, acknowledged, served }, gone }: Fa
 }
 
 /** A doubt is needless if it is about a whole log that a running broker or an accessible disk offered. */
-function needlessDoubts({ stuck, fates, postMortem }: Case): Faults {
-  if (stuck !== null || postMortem === null) return []
+function needlessDoubts({ stuck, fates, postMortem, gap }: Case): Faults {
+  if (stuck !== null || postMortem === null || gap?.isContinued === true) return []
   const isReadable = ({ evidence }: Fates, broker: number): boolean =>
     !evidence.unreachableOn.includes(broker) && !evidence.damagedOn.includes(broker)
   return [

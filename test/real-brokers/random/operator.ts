@@ -39,6 +39,11 @@ export class Operator {
     })
   }
 
+  /** Reads `status`, and does no more. */
+  async lookOnly(): Promise<void> {
+    await this.#read('status')
+  }
+
   /** Saves the records at risk, if that step is ready, and does no more. */
   async saveOnly(): Promise<void> {
     await this.#read('recover', '--yes', '--step', 'save')

@@ -95,7 +95,7 @@ function rowOf(seed: string): string {
 }
 
 function textOf(incident: Incident): string {
-  const { version, mode, brokers, quorum, frontEnd, outages } = incident
+  const { version, mode, brokers, quorum, frontEnd, outages, gap } = incident
   const means = (['ssh', 'mounts', 'controllers', 'colleague'] as const).filter((one) => incident[one])
   const setup = [
     `${version} ${mode}`,
@@ -105,7 +105,8 @@ function textOf(incident: Incident): string {
     frontEnd === 'yes' ? '--yes' : frontEnd,
     ...means,
   ]
-  const events = outages.map((outage) => outage.map(eventText).join(', ')).join('; later ')
+  const between = gap === undefined ? '' : `; gap after ${gap.after}: ${gap.events.map(eventText).join(', ')}`
+  const events = outages.map((outage) => outage.map(eventText).join(', ')).join(`${between}; later `)
   return `${setup.join(', ')}: ${events}`
 }
 

@@ -12,14 +12,15 @@ import { removeFolder, temporaryFolder } from '../harness/leftovers.js'
 import { launchLoad } from '../harness/live-load.js'
 import { startZookeeperCluster } from '../harness/zookeeper.js'
 import { checkClients, untilAcknowledged } from './clients.js'
-import type { Incident } from './draw.js'
+import type { Gap, Incident } from './draw.js'
 import { stageOutage } from './events.js'
-import type { Evidence, Testimony } from './evidence.js'
+import type { Evidence, GapEvidence, Testimony } from './evidence.js'
 import { Machines } from './machines.js'
 import { MetadataWitness } from './metadata-witness.js'
 import { Operator, PROFILE } from './operator.js'
 import { Person } from './person.js'
 import { StoppedGroup } from './stopped-group.js'
+import { Stuck } from './terminal.js'
 import { LARGE_TOPIC, partitionsOf, TRANSACTIONAL_TOPIC, topicsOf, UNWRITTEN_TOPIC, VALUES_PER_KEY } from './topics.js'
 import { Witness } from './witness.js'
 
@@ -73,22 +74,43 @@ export async function tryIncident(
   })
   const deskAt = (folder: string) => ({ person, log, cwd: kafka.folder, env: { PATH, KAFKA_RECOVERY_HOME: folder } })
 
+  const newColleague = () =>
+    new Operator({ ...deskAt(otherHome), log: (text) => log(`(colleague) ${text}`), onDryRun: async () => {} })
+  const scene = { machines, witness, metadata, load, log, callColleague: () => newColleague().recover('prompts') }
+
+  /** What is lost in a gap is not the program's doing, so the witness begins again after it. */
+  async function passGap({ after, events }: Gap): Promise<GapEvidence> {
+    const leaving = new Operator({ ...deskAt(home), onDryRun: () => Promise.reject(new Stuck('the operator leaves')) })
+    if (after === 'status') await leaving.lookOnly()
+    if (after === 'questions') await leaving.recover('prompts')
+    log('The gap begins.')
+    await stageOutage(scene, events)
+    log('The gap is over.')
+    const clients = await checkClients(machines, load, java, witness.partitions)
+    if (clients.failure !== null) throw new Error(`the gap has not ended the outage: ${clients.failure}`)
+    const { emptiedBrokers } = await witness.testify(clients, new Map())
+    machines.emptied.clear()
+    return { emptiedBrokers, isContinued: after !== 'recovery' }
+  }
+
   const recoveries: Recovery[] = []
-  for (const events of incident.outages) {
-    await group.start()
+  let gap: GapEvidence | undefined
+  await group.start()
+  for (const [index, events] of incident.outages.entries()) {
+    const nextGap = index === 0 ? incident.gap : undefined
     await Promise.all([
       untilAcknowledged(load, RECORDS_BEFORE, 150_000),
       incident.quorum && metadata.noteTopics(topics.map(({ name }) => name)).then(() => metadata.commit()),
     ])
-    await stageOutage({ machines, witness, metadata, load, log }, events)
+    await stageOutage(scene, events)
+    if (nextGap !== undefined && nextGap.after !== 'recovery') {
+      gap = await passGap(nextGap)
+      continue
+    }
     await group.stop()
     metadata.noteArrival()
     const operator = new Operator({ ...deskAt(home), onDryRun: () => witness.noteDryRun() })
-    const colleague = new Operator({
-      ...deskAt(otherHome),
-      log: (text) => log(`(colleague) ${text}`),
-      onDryRun: async () => {},
-    })
+    const colleague = newColleague()
     await witness.during(async () => {
       if (incident.colleague) await colleague.saveOnly()
       await operator.recover(incident.frontEnd)
@@ -99,10 +121,12 @@ export async function tryIncident(
     const evidence = await witness.testify(clients, clients.failure === null ? await group.progress() : new Map())
     const testimony = { ...(await operator.testify()), colleagueStuck: colleague.stuck }
     const quorum = incident.quorum && (await metadata.testify(clients.failure === null))
-    recoveries.push({ evidence: { ...evidence, ...(quorum && { quorum }) }, testimony })
-    if (testimony.stuck !== null || evidence.clientFailure !== null) break
+    recoveries.push({ evidence: { ...evidence, ...(quorum && { quorum }), ...(gap && { gap }) }, testimony })
+    if (testimony.stuck !== null || evidence.clientFailure !== null || index === incident.outages.length - 1) break
     machines.endSupervision()
-    machines.emptied.clear()
+    await group.start()
+    if (nextGap === undefined) machines.emptied.clear()
+    else gap = await passGap(nextGap)
   }
   return recoveries
 }

@@ -86,6 +86,62 @@ export const WRITTEN: Readonly<Record<string, Incident>> = {
   },
   // The election truncates a running replica at once, so `recover` comes too late to save it.
   elect: { ...USUAL, topics: [], frontEnd: 'elect', outages: [DIVERGED] },
+  // Broker 3 is declared gone, and a new broker takes its id. Later only that one has the newest records.
+  'old-answer': {
+    ...USUAL,
+    topics: [],
+    outages: [
+      [{ kind: 'lose', broker: 3, detail: 'gone' }],
+      [
+        { kind: 'stop', broker: 2 },
+        { kind: 'stop', broker: 3, isSudden: true },
+        { kind: 'lose', broker: 1, detail: 'gone', isSudden: true },
+        { kind: 'restart', broker: 2 },
+      ],
+    ],
+    gap: { after: 'recovery', events: [{ kind: 'repair', broker: 3 }] },
+  },
+  // The disk of broker 3 is read, and someone starts it by hand. Later it acknowledges records alone, and dies.
+  'old-reading': {
+    ...USUAL,
+    topics: [],
+    outages: [
+      [{ kind: 'kill', broker: 3 }],
+      [
+        { kind: 'stop', broker: 2, isSudden: true },
+        { kind: 'stop', broker: 1 },
+        { kind: 'kill', broker: 3, isSudden: true },
+        { kind: 'panic', broker: 1, isSudden: true },
+        { kind: 'restart', broker: 2 },
+      ],
+    ],
+    gap: { after: 'questions', events: [{ kind: 'repair', broker: 3 }] },
+  },
+  // `status` sees the emptied logs of broker 1, and a colleague recovers them. Later one broker is stopped for maintenance.
+  'old-sighting': {
+    ...USUAL,
+    topics: [],
+    frontEnd: 'yes',
+    ssh: false,
+    mounts: true,
+    outages: [
+      [
+        { kind: 'stop', broker: 2, isSudden: true },
+        { kind: 'stop', broker: 3 },
+        { kind: 'replace', broker: 1, isSudden: true },
+        { kind: 'restart', broker: 1 },
+      ],
+      [{ kind: 'stop', broker: 3 }],
+    ],
+    gap: {
+      after: 'status',
+      events: [
+        { kind: 'colleague', broker: 1, isSudden: true },
+        { kind: 'repair', broker: 1 },
+        { kind: 'expire', broker: 1 },
+      ],
+    },
+  },
   // No disk names the cluster, and after the start Kafka shows only healthy partitions.
   'only-disk-lost': {
     ...USUAL,
