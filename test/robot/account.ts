@@ -10,14 +10,22 @@ import {
 import type { Ending, Failure } from './program.js'
 
 /** The printed summary with its table. */
-export type Account = PrintedSummary & { readonly rows: readonly PrintedRow[] }
+export type Account = PrintedSummary & {
+  readonly rows: readonly PrintedRow[]
+  /** The offsets of `notReplayed` that lay below a leader's log start. They are not truncated, so no row has them. */
+  readonly leftBehind: number
+}
 
 /** A colleague who finds nothing to do has no incident, and so is told of no loss. */
 const NO_INCIDENT = readPrintedSummary(`No step is left.\n${printedFigures()}\nReplayed: 0 records.`)!
 
 export function accountOf({ shown }: Ending): Account {
   const summary = readPrintedSummary(shown) ?? NO_INCIDENT
-  return { ...summary, rows: summary.rows ?? [] }
+  const leftBehind = [...shown.matchAll(/^Left behind +(\d+) offset/gm)].reduce(
+    (sum, [, some]) => sum + Number(some),
+    0,
+  )
+  return { ...summary, rows: summary.rows ?? [], leftBehind }
 }
 
 /** `recover` prints no table, so its figures are true if they are those of `incident show`. */
@@ -28,7 +36,7 @@ export function differencesOfRecover({ printed }: Ending, account: Account): Fai
 
 /** The oracle compares each row with the truth. The statements above the table are true if they follow from the rows. */
 export function differencesFromRows(account: Account): Failure[] {
-  const { rows, notSaved, notSavedYet, givenUp, notReplayed, needless } = account
+  const { rows, notSaved, notSavedYet, givenUp, notReplayed, needless, leftBehind } = account
   const sum = (of: (row: PrintedRow) => number): number => rows.reduce((total, row) => total + of(row), 0)
   const totals = {
     truncated: sum((row) => row.truncated),
@@ -51,7 +59,7 @@ export function differencesFromRows(account: Account): Failure[] {
       fates.every((fate) => isAmong(fate, (row) => row.truncated > row.saved)) &&
       withFate >= sum((row) => (row.isExact ? row.truncated - row.saved : 0)) &&
       withFate <= totals.truncated - totals.saved,
-    notReplayed: notReplayed.offsets + needless === sum((row) => Math.max(0, row.saved - row.replayed)),
+    notReplayed: notReplayed.offsets - leftBehind + needless === sum((row) => Math.max(0, row.saved - row.replayed)),
   }
   const kind = 'summary: a total differs from the table'
   const broken = Object.entries(holds).flatMap(([detail, isTrue]) => (isTrue ? [] : { kind, detail }))

@@ -26,6 +26,8 @@ export interface Gaps {
   readonly hadMishaps: boolean
   /** A run was killed, or a state folder was lost. */
   readonly hasForgotten: boolean
+  /** The summary began before a gap, so it can also count and doubt what happened before this recovery. */
+  readonly isContinued: boolean
   /** Records in any salvage, and those in a salvage that the present incident record names. */
   readonly saved: ReadonlySet<RecordId>
   readonly recorded: ReadonlySet<RecordId>
@@ -36,6 +38,8 @@ export class Books {
   readonly #pages: ReadonlyMap<SimulatedPartition, Page>
   /** What the last leaders of the offline partitions held. */
   readonly #offline: ReadonlySet<RecordId>
+  /** The places that were on a disk when the recovery began. A replay among them belongs to an earlier one. */
+  readonly #initial: ReadonlySet<RecordId>
   readonly #declaredIntact: ReadonlySet<number>
   readonly #liveAtFirst: ReadonlySet<Disk>
   /** The brokers that had lost no disk when the recovery began, and whose unavailable ones the program could read. */
@@ -46,6 +50,8 @@ export class Books {
     private readonly incident: Incident,
   ) {
     this.#offline = new Set(incident.offlineRecords)
+    const replicas = world.disks.flatMap((disk) => world.replicasOn(disk))
+    this.#initial = new Set(replicas.flatMap(({ partition, log }) => placesIn(partition, log)))
     const isIntact = (id: number) => world.disksOf(id).every((disk) => world.fateOf(disk) === 'intact')
     this.#declaredIntact = new Set(world.brokers.flatMap(({ id, isUp }) => (!isUp && isIntact(id) ? id : [])))
     this.#liveAtFirst = new Set(world.disks.filter((disk) => world.isLive(disk)))
@@ -103,7 +109,7 @@ export class Books {
     }
   }
 
-  audit(account: Account, { hadMishaps, hasForgotten, saved, recorded }: Gaps): Failure[] {
+  audit(account: Account, { hadMishaps, hasForgotten, isContinued, saved, recorded }: Gaps): Failure[] {
     const failures: Failure[] = []
     for (const [partition, { visible, shown, away, blind, isKnownUnwritten, hasEmptyLog }] of this.#pages) {
       const name = nameOf(partition)
@@ -112,11 +118,11 @@ export class Books {
         const number = told?.[key] ?? 0
         const detail = `${name} has ${number}, and truly ${least === most ? most : `${least} to ${most}`}`
         if (number < least) failures.push({ kind: `summary: too few ${key}`, detail })
-        if (number > most) failures.push({ kind: `summary: too many ${key}`, detail })
+        if (number > most && !isContinued) failures.push({ kind: `summary: too many ${key}`, detail })
       }
       const kept = new Set(placesIn(partition, partition.log(partition.registration.current.leader)))
       const cut = [...visible.keys()].filter((place) => !kept.has(place))
-      const produced = [...visible.keys()].filter((place) => visible.get(place) !== place)
+      const produced = [...visible.keys()].filter((place) => visible.get(place) !== place && !this.#initial.has(place))
       const isKnown = (place: RecordId) => recorded.has(place) || (!hadMishaps && shown.has(place))
       const count = (places: readonly RecordId[], is: (place: RecordId) => boolean) => places.filter(is).length
       check('truncated', count(cut, isKnown), cut.length)
@@ -128,13 +134,17 @@ export class Books {
       check('replayed', hasForgotten ? 0 : count(produced, (place) => kept.has(place)), produced.length)
       // A mishap can return a broker before its disk is read, and a colleague knows of no earlier reading.
       const known = (told?.unknownOn ?? []).filter((id) => isKnownUnwritten || (!blind.has(id) && !away.has(id)))
-      if (known.length > 0 && !hadMishaps) {
+      if (known.length > 0 && !hadMishaps && !isContinued) {
         const kind = isKnownUnwritten ? 'summary: unknown, and never written' : 'summary: a known log is unknown'
         failures.push({ kind, detail: `${name} on ${known}` })
       }
       const isListed = told?.isLostEntirely === true
       const first = `${name}-0-0`
-      const isLost = this.#offline.has(first) && !kept.has(first) && !cut.some((place) => saved.has(place))
+      const wasReplayed = [...visible].some(
+        ([place, id]) => id === first && place !== first && this.#initial.has(place),
+      )
+      const isLost =
+        this.#offline.has(first) && !wasReplayed && !kept.has(first) && !cut.some((place) => saved.has(place))
       if (isListed && kept.has(first)) failures.push({ kind: 'summary: a false total loss', detail: name })
       // An emptied replica that returns undeclared looks like one that was never written.
       // So does an empty log beside a destroyed one, if no record was ever in reach: that loss has to read as unknown.
@@ -143,7 +153,8 @@ export class Books {
       if (isLost && !isTold && !hadMishaps) failures.push({ kind: 'summary: a total loss is missing', detail: name })
     }
     const read = account.notCompared.filter((id) => this.#readable.has(id))
-    if (read.length > 0 && !hadMishaps) failures.push({ kind: 'summary: a read disk is unread', detail: `${read}` })
+    if (read.length > 0 && !hadMishaps && !isContinued)
+      failures.push({ kind: 'summary: a read disk is unread', detail: `${read}` })
     return failures
   }
 

@@ -166,7 +166,7 @@ export async function blackoutOf(seed: number): Promise<Incident> {
 }
 
 /** A directory that has failed under a running broker can only have the fault that does not end the process. */
-function faultsIn(world: World, random: Random): NonNullable<Incident['faults']> {
+export function faultsIn(world: World, random: Random): NonNullable<Incident['faults']> {
   const unused = world.disks.filter((disk) => !world.isLive(disk) && world.fateOf(disk) === 'intact')
   return unused.flatMap((disk) => {
     const { broker, path } = disk
@@ -241,54 +241,66 @@ export function appendTo({ topic, index }: SimulatedPartition, random: Random): 
   return { appendRecords: { topic: topic.name, partition: index, records: random.between(1, 4) } }
 }
 
+export type Past = Pick<Incident, 'history' | 'offlineRecords'>
+
 /** Plays a history on the simulator's controller, so that each state is one that a cluster can reach. */
-class History {
+export class History {
   readonly #moves: Move[] = []
   readonly #lastLed = new Map<SimulatedPartition, readonly RecordId[]>()
   /** Records that a killed broker has lost or never replicated. Where that was the last copy, no one can know of them. */
   readonly #unflushed = new Set<RecordId>()
 
   constructor(
-    private readonly world: World,
-    private readonly random: Random,
+    protected readonly world: World,
+    protected readonly random: Random,
     private readonly mayAllBeDown: boolean,
     private readonly hazards: readonly Hazard[],
     /** Draws the details of the hazards. */
     private readonly chance: Random,
   ) {}
 
-  async draw(): Promise<Pick<Incident, 'history' | 'offlineRecords'>> {
+  async draw(): Promise<Past> {
     const { world, random } = this
-    if (this.hazards.includes('electedAtOnce')) await this.#play({ electsEmptiedAtOnce: true })
-    await this.#write(1)
-    for (let left = random.between(2, 12); left > 0; left--) await this.#trouble()
+    if (this.hazards.includes('electedAtOnce')) await this.play({ electsEmptiedAtOnce: true })
+    await this.write(1)
+    for (let left = random.between(2, 12); left > 0; left--) await this.trouble()
     if (this.hazards.includes('crossedTails')) await this.#crossTails()
     // Most pages are about an offline partition; the rest have only a broker or a directory down.
     const isOffline = () => world.partitions.some(({ registration }) => registration.current.leader < 0)
-    if (random.chance(0.85)) while (!isOffline()) await this.#stop()
-    if (world.disks.every((disk) => world.isLive(disk))) await this.#stop()
-    while (!this.mayAllBeDown && !world.brokers.some(({ isUp }) => isUp)) await this.#return()
-    await this.#sealFates()
+    if (random.chance(0.85)) while (!isOffline()) await this.stop()
+    if (world.disks.every((disk) => world.isLive(disk))) await this.stop()
+    return this.sealed()
+  }
+
+  /** Ends the history with the fates of the disks that are out of service. */
+  protected async sealed(fates = FATES): Promise<Past> {
+    while (!this.mayAllBeDown && !this.world.brokers.some(({ isUp }) => isUp)) await this.start()
+    await this.#sealFates(fates)
     return this.#drawn()
   }
 
-  async drawBlackout(): Promise<Pick<Incident, 'history' | 'offlineRecords'>> {
+  /** Whether the history may still decide what has become of this disk. */
+  protected isUndecided(_disk: Disk): boolean {
+    return true
+  }
+
+  async drawBlackout(): Promise<Past> {
     const { world, random } = this
-    await this.#play({ keepsVoters: true })
-    await this.#write(1)
-    if (random.chance(0.4)) await this.#stop()
-    await this.#write(1)
+    await this.play({ keepsVoters: true })
+    await this.write(1)
+    if (random.chance(0.4)) await this.stop()
+    await this.write(1)
     const up = random.shuffled(world.brokers.filter(({ isUp }) => isUp).map(({ id }) => id))
-    await this.#play({ blackout: up })
+    await this.play({ blackout: up })
     for (const id of up) await this.#loseTails(id)
-    await this.#play({ keepsVoters: false })
+    await this.play({ keepsVoters: false })
     for (const broker of random.shuffled([1, 2, 3]).slice(0, random.pick([0, 0, 1, 1, 2]))) {
-      await this.#play({ fate: { broker, is: 'emptied' } })
+      await this.play({ fate: { broker, is: 'emptied' } })
     }
     return this.#drawn()
   }
 
-  #drawn(): Pick<Incident, 'history' | 'offlineRecords'> {
+  #drawn(): Past {
     const { world } = this
     const offline = world.partitions.filter(({ registration }) => registration.current.leader < 0)
     const existing = new Set(world.records())
@@ -298,7 +310,7 @@ class History {
     return { history: this.#moves, offlineRecords }
   }
 
-  async #play(move: Move): Promise<void> {
+  protected async play(move: Move): Promise<void> {
     this.#moves.push(move)
     await this.world.play(move)
     for (const partition of this.world.partitions) {
@@ -306,30 +318,30 @@ class History {
     }
   }
 
-  async #trouble(): Promise<void> {
+  protected async trouble(): Promise<void> {
     const kind = this.random.weighted({ stop: 7, return: 4, diverge: 3, elect: 2, fail: 2, replace: 2 })
-    if (kind === 'stop') await this.#stop()
-    else if (kind === 'return') await this.#return()
+    if (kind === 'stop') await this.stop()
+    else if (kind === 'return') await this.start()
     else if (kind === 'diverge') await this.#diverge()
-    else if (kind === 'elect') await this.#elect(this.world.partitions)
+    else if (kind === 'elect') await this.elect(this.world.partitions)
     else if (kind === 'fail') await this.#fail()
     else await this.#replace()
   }
 
   /** Producers write with acks=1 here, so a leader may be alone with its newest records. */
-  async #write(share = 0.6): Promise<void> {
+  protected async write(share = 0.6): Promise<void> {
     for (const partition of this.world.partitions) {
       const isWritten = partition.topic.name !== UNWRITTEN && partition.registration.current.leader >= 0
-      if (isWritten && this.random.chance(share)) await this.#play(appendTo(partition, this.random))
+      if (isWritten && this.random.chance(share)) await this.play(appendTo(partition, this.random))
     }
   }
 
-  async #stop(broker = this.random.pick(this.world.brokers.filter(({ isUp }) => isUp))?.id): Promise<void> {
+  protected async stop(broker = this.random.pick(this.world.brokers.filter(({ isUp }) => isUp))?.id): Promise<void> {
     if (broker === undefined || !this.world.broker(broker).isUp) return
     const kill = this.random.chance(0.5)
-    await this.#play({ brokerDown: { broker, kill } })
+    await this.play({ brokerDown: { broker, kill } })
     if (kill) await this.#loseTails(broker)
-    await this.#write()
+    await this.write()
   }
 
   async #loseTails(broker: number): Promise<void> {
@@ -337,42 +349,42 @@ class History {
     for (const partition of this.world.cluster.partitionsOn(broker).filter(() => this.chance.chance(0.6))) {
       const records = this.chance.between(1, 5)
       for (const record of idsIn(partition, partition.log(broker)).slice(1).slice(-records)) this.#unflushed.add(record)
-      await this.#play({ loseTail: { broker, topic: partition.topic.name, partition: partition.index, records } })
+      await this.play({ loseTail: { broker, topic: partition.topic.name, partition: partition.index, records } })
     }
   }
 
   /** The other brokers may stop before and return after, which leaves them live and stale. */
   async #crossTails(): Promise<void> {
     const { world, chance } = this
-    for (const { id } of world.brokers) if (chance.chance(0.7)) await this.#return(id)
+    for (const { id } of world.brokers) if (chance.chance(0.7)) await this.start(id)
     const up = chance.shuffled(world.brokers.filter(({ isUp }) => isUp).map(({ id }) => id))
     const killed = up.slice(0, chance.pick([2, 2, 2, 3]))
     const stale = up.filter((id) => !killed.includes(id) && chance.chance(0.7))
-    for (const id of stale) await this.#stop(id)
-    await this.#write(0.9)
+    for (const id of stale) await this.stop(id)
+    await this.write(0.9)
     for (const partition of world.partitions) {
       const { topic, index, registration } = partition
       const { leader: broker } = registration.current
       if (topic.name === UNWRITTEN || !killed.includes(broker) || chance.chance(0.2)) continue
       const records = chance.between(1, 3)
-      await this.#play({ unreplicated: { broker, topic: topic.name, partition: index, records } })
+      await this.play({ unreplicated: { broker, topic: topic.name, partition: index, records } })
       for (const record of idsOnLeader(partition).slice(-records)) this.#unflushed.add(record)
     }
-    await this.#play({ killTogether: killed })
+    await this.play({ killTogether: killed })
     for (const id of killed) await this.#loseTails(id)
-    for (const id of stale) await this.#return(id)
+    for (const id of stale) await this.start(id)
   }
 
-  async #return(broker = this.random.pick(this.world.brokers.filter(({ isUp }) => !isUp))?.id): Promise<void> {
+  protected async start(broker = this.random.pick(this.world.brokers.filter(({ isUp }) => !isUp))?.id): Promise<void> {
     if (broker === undefined || this.world.broker(broker).isUp) return
     const { canRun, logDirs } = this.world.broker(broker)
-    if (!canRun) await this.#play({ repairLogDir: { broker, path: logDirs[0]! } })
-    await this.#play({ brokerUp: broker })
-    await this.#write()
+    if (!canRun) await this.play({ repairLogDir: { broker, path: logDirs[0]! } })
+    await this.play({ brokerUp: broker })
+    await this.write()
   }
 
   /** An earlier unclean election, by hand. */
-  async #elect(among: readonly SimulatedPartition[]): Promise<void> {
+  protected async elect(among: readonly SimulatedPartition[]): Promise<void> {
     const choices = among.flatMap((partition) => {
       const { leader, replicas } = partition.registration.current
       const online = leader < 0 ? replicas.filter((id) => this.world.cluster.isReplicaOnline(partition, id)) : []
@@ -380,8 +392,8 @@ class History {
     })
     const elect = this.random.pick(choices)
     if (elect === undefined) return
-    await this.#play({ elect })
-    await this.#write(0.9)
+    await this.play({ elect })
+    await this.write(0.9)
   }
 
   /** Two replicas lead in turn, each without the other. Single moves rarely line up like this. */
@@ -390,46 +402,48 @@ class History {
     const { leader: first, replicas } = partition.registration.current
     const second = this.random.pick(replicas.filter((id) => id !== first))
     if (first < 0 || second === undefined) return
-    for (const id of replicas) if (id !== first) await this.#stop(id)
-    await this.#stop(first)
-    await this.#return(second)
-    await this.#elect([partition])
+    for (const id of replicas) if (id !== first) await this.stop(id)
+    await this.stop(first)
+    await this.start(second)
+    await this.elect([partition])
     if (this.random.chance(0.3)) return
-    await this.#stop(second)
-    await this.#return(first)
+    await this.stop(second)
+    await this.start(first)
   }
 
   async #fail(): Promise<void> {
     const disk = this.random.pick(this.world.disks.filter((one) => this.world.isLive(one)))
     if (disk === undefined) return
-    await this.#play({ failLogDir: { broker: disk.broker, path: disk.path } })
-    await this.#write()
+    await this.play({ failLogDir: { broker: disk.broker, path: disk.path } })
+    await this.write()
   }
 
   async #replace(): Promise<void> {
     const disk = this.random.pick(this.world.disks.filter((one) => !this.world.isLive(one)))
     if (disk === undefined) return
-    await this.#play({
+    await this.play({
       replaceLogDir: { broker: disk.broker, path: disk.path, electedAtOnce: this.random.chance(0.3) },
     })
-    await this.#return(disk.broker)
+    await this.start(disk.broker)
   }
 
-  async #sealFates(): Promise<void> {
+  async #sealFates(fates: typeof FATES): Promise<void> {
     const { world, random } = this
     for (const { id: broker, isUp, failedLogDirs, logDirs } of world.brokers) {
       if (isUp) {
-        for (const path of failedLogDirs) await this.#play({ fate: { broker, path, is: random.weighted(FATES) } })
+        const paths = [...failedLogDirs].filter((path) => this.isUndecided(world.disksOf(broker, path)[0]!))
+        for (const path of paths) await this.play({ fate: { broker, path, is: random.weighted(fates) } })
         continue
       }
-      const drawn = random.weighted(FATES)
+      if (!world.disksOf(broker).every((disk) => this.isUndecided(disk))) continue
+      const drawn = random.weighted(fates)
       // The robot cannot add a broker.
       const is = world.dead.size === world.brokers.length - 1 && drawn !== 'emptied' ? 'intact' : drawn
 
       if (is === 'emptied' && logDirs.length > 1 && random.chance(0.6)) {
-        await this.#play({ fate: { broker, is: 'intact' } })
-        await this.#play({ fate: { broker, path: random.pick(logDirs)!, is } })
-      } else await this.#play({ fate: { broker, is } })
+        await this.play({ fate: { broker, is: 'intact' } })
+        await this.play({ fate: { broker, path: random.pick(logDirs)!, is } })
+      } else await this.play({ fate: { broker, is } })
     }
   }
 }

@@ -65,10 +65,16 @@ export class LossCauses {
   readonly #onEmptiedDisk = new Set<RecordId>()
   #listed: readonly RobotStep[] = []
 
+  /** @param earlier those of the previous recovery. Its questions and consents hold for a disk that no broker has served since. */
   constructor(
     private readonly world: World,
     private readonly incident: Incident,
-  ) {}
+    earlier?: LossCauses,
+  ) {
+    for (const [disk, dealings] of earlier === undefined ? [] : earlier.#dealings) {
+      if (!world.servedDisks.has(disk)) this.#dealings.set(disk, dealings)
+    }
+  }
 
   /** Call it with the steps of each read. */
   noteListed(steps: readonly RobotStep[]): void {

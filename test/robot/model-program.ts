@@ -5,9 +5,11 @@ import type { Assessment } from '../../src/assessment/assessment.js'
 import type { Step } from '../../src/assessment/steps/step.js'
 import { stepsToJson } from '../../src/cli/json/steps-json.js'
 import { summaryIn } from '../../src/cli/tasks/read-summary.js'
-import { recoverExit } from '../../src/cli/tasks/recover-exit.js'
+import { failsForOutcome, recoverExit } from '../../src/cli/tasks/recover-exit.js'
 import { findRestorable, isUnfinished, unfinishedOn } from '../../src/election/journal/found.js'
 import { NOTHING_REMEMBERED, type RememberedFacts } from '../../src/incident/detectors/remembered.js'
+import { parseRememberedFacts, serializeRememberedFacts } from '../../src/incident/detectors/seen-empty-file.js'
+import { progressOf, progressText } from '../../src/incident/files/progress-file.js'
 import { record } from '../../src/incident/incident-stores.js'
 import { NO_PROGRESS, type Progress } from '../../src/incident/state/progress.js'
 import type { SeenCluster } from '../../src/incident/state/seen-placements.js'
@@ -21,6 +23,7 @@ import { importInspectionIntoIncident } from '../../src/recovery/drive/inspectio
 import { performStep } from '../../src/recovery/drive/perform/perform.js'
 import { performRemedy, planRemedy } from '../../src/recovery/drive/perform/perform-remedy.js'
 import type { ConfirmedStepPorts } from '../../src/recovery/drive/ports/performing.js'
+import { Watch } from '../../src/recovery/read/current-evidence.js'
 import { assessFromRecord } from '../../src/recovery/read/from-record.js'
 import type { IncidentPorts } from '../../src/recovery/read/ports.js'
 import { readAssessment } from '../../src/recovery/read/read-assessment.js'
@@ -44,6 +47,15 @@ import type { World } from './world.js'
 
 const TIMEOUT_MS = 200
 
+export interface ModelProgram extends Program {
+  read(): Promise<Assessment>
+  /**
+   * The process ends, and the next one knows only what the files of the state folder hold.
+   * @param isOneCommand whether it follows the cluster between its readings, except while it waits for an answer
+   */
+  restart(isOneCommand: boolean): void
+}
+
 /**
  * The real guide on the simulator's model, with its stores and journals in memory. It performs each step itself, except
  * those that move records: model-salvages.ts does these. Its readings count as those of one `recover`, which ends with
@@ -54,7 +66,7 @@ export async function modelProgram(
   beforeRequest: BeforeRequest,
   readsControllers = false,
   onSteps: (assessment: Assessment) => void = () => {},
-): Promise<Program & { read(): Promise<Assessment> }> {
+): Promise<ModelProgram> {
   const { clusterId } = world.cluster
   const brokers = modelCluster(world, beforeRequest, readsControllers)
   const asked = readsControllers ? withModelControllers(world, brokers) : brokers
@@ -69,13 +81,12 @@ export async function modelProgram(
   const folder = mkdtempSync(join(tmpdir(), 'robot-'))
   const reports = join(folder, 'reports')
   const hosts = new ModelHosts(world, folder)
-  const newPorts = (): StateFolder => ({
-    ...stateFolder(world, salvages),
-    ...(world.reachesHosts && {
+  const hostPorts = () =>
+    world.reachesHosts && {
       hosts,
       supervision: new SupervisionReader(hosts, HOST_PATIENCE_MS.performed, clock.monotonicMs),
-    }),
-  })
+    }
+  const newPorts = (): StateFolder => ({ ...stateFolder(world, salvages), ...hostPorts() })
   const directories = world.disks.map(({ broker, path }) => ({
     broker,
     path,
@@ -128,6 +139,14 @@ export async function modelProgram(
   let last: Assessment | undefined
   return {
     read,
+    restart(isOneCommand) {
+      const { memory, progress, journals } = ports
+      const remembered = Buffer.from(serializeRememberedFacts(clusterId, memory.kept))
+      memory.kept = parseRememberedFacts(remembered, 'the state folder')!.remembered
+      progress.kept = progressOf(Buffer.from(progressText(clusterId, progress.kept)))!.value
+      journals.processes.restart()
+      ports = { ...ports, ...hostPorts(), ...(isOneCommand && { watch: new Watch() }) }
+    },
     async steps() {
       const assessment = await read()
       onSteps(assessment)
@@ -146,6 +165,7 @@ export async function modelProgram(
         if (disk === undefined) throw new Error(`${path}: no such directory`)
         return { broker: disk.broker, clusterId }
       }
+      ports.watch?.noteGap()
       await recordDiskDeclaration(
         await read(),
         { broker, disks, logDirs, isOldDiskBack: false },
@@ -210,10 +230,17 @@ export async function modelProgram(
       const summary = await summaryOf(last.incident.progress)
       const stored = summaryDocument(clusterId, await summaryOf(await ports.progress.load(clusterId)))
       const turn = last.steps.length === 0 ? 'next' : 'byHand'
-      const hasBroker = world.brokers.some(({ isUp }) => isUp)
+      const run = {
+        last,
+        turn,
+        summary,
+        hasBroker: world.brokers.some(({ isUp }) => isUp),
+        hasFailedStep: false,
+      } as const
+      if (failsForOutcome(run, {})) await record(ports, clusterId, { type: 'lossesReported', at: clock.now() })
       return {
         printed: turn === 'next' ? endLines(last, summary, screenWidth(null)).join('\n') : '',
-        exit: recoverExit({ last, turn, summary, hasBroker, hasFailedStep: false }, {}),
+        exit: recoverExit(run, {}),
         shown: documentText(stored, { width: null, all: true }).map(plainText).join('\n'),
       }
     },

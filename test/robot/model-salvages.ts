@@ -24,13 +24,19 @@ interface Performed {
   readonly events: readonly IncidentEvent[]
 }
 
+interface SavedRecord {
+  readonly id: RecordId
+  /** Its offset in the log from which it was saved. */
+  readonly offset: number
+}
+
 export function mountOf({ broker, path }: Disk): string {
   return `/mnt/${broker}${path}`
 }
 
 /** The steps that move records, done on the model with the events that src/guide/ records. A salvage is its records' ids. */
 export class ModelSalvages {
-  readonly #folders = new Map<string, readonly RecordId[]>()
+  readonly #folders = new Map<string, readonly SavedRecord[]>()
 
   constructor(private readonly world: World) {}
 
@@ -39,7 +45,7 @@ export class ModelSalvages {
   }
 
   records(): RecordId[] {
-    return [...this.#folders.values()].flat()
+    return [...this.#folders.values()].flat().map(({ id }) => id)
   }
 
   /** Null: the step moves no records. */
@@ -103,7 +109,7 @@ export class ModelSalvages {
       if (disk !== null) return disk.broker === broker ? this.#mounted(disk.mounts) : []
       return world.disksOf(broker).flatMap((one) => (world.isLive(one) ? world.replicasOn(one) : []))
     }
-    const ids: RecordId[] = []
+    const copied: SavedRecord[] = []
     const damaged: (PartitionRanges & { broker: number })[] = []
     const parts = records.flatMap(({ replicas, ...place }) =>
       replicas.map(({ broker, ranges }) => {
@@ -114,7 +120,8 @@ export class ModelSalvages {
           held.map(({ epoch, start, end }) => ({ epoch, from: start, to: end - 1 })),
         )
         for (const { epoch, from, to } of found) {
-          for (let offset = from; offset <= to; offset++) ids.push(idAt(replica!.partition, epoch!, offset))
+          for (let offset = from; offset <= to; offset++)
+            copied.push({ id: idAt(replica!.partition, epoch!, offset), offset })
         }
         const gone = replica === undefined ? [] : withoutRanges(ranges, found)
         if (gone.length > 0) damaged.push({ ...place, broker, ranges: gone })
@@ -129,30 +136,35 @@ export class ModelSalvages {
       })
       .filter(({ ranges }) => ranges.length > 0)
     const folder = `/salvages/${this.#folders.size + 1}`
-    this.#folders.set(folder, ids)
+    this.#folders.set(folder, copied)
     const isGivenUp = lacking.length > 0 && accept.includes('salvageIncomplete')
     const events: IncidentEvent[] = [{ type: 'saved', folder, partitions: saved, at }]
     // A replica that can be read, and no longer has the offsets, counts as damaged. One that is out of reach does not.
     events.push({ type: 'damageFound', replicas: damaged, at })
     if (isGivenUp) events.push({ type: 'recordsGivenUp', partitions: lacking, at })
-    const text = `Saved ${ids.length} records to ${folder}; ${offsetsIn(lacking.flatMap(({ ranges }) => ranges))} not read.`
+    const text = `Saved ${copied.length} records to ${folder}; ${offsetsIn(lacking.flatMap(({ ranges }) => ranges))} not read.`
     return { isDone: lacking.length === 0 || isGivenUp, text, events }
   }
 
-  /** As salvage produce does, it sends what the named folders hold and the leader lacks, as an original or a copy. */
+  /**
+   * As salvage produce does, it sends what the named folders hold and the leader lacks, as an original or a copy. It
+   * leaves out the offsets below the log start.
+   */
   #produce(
     { reading, incident }: Assessment,
     step: Step,
     { folders }: Extract<Action, { kind: 'produce' }>,
     at: Date,
   ): Performed {
-    const saved = [...new Set(folders.flatMap((folder) => this.#folders.get(folder) ?? []))]
+    const saved = folders.flatMap((folder) => this.#folders.get(folder) ?? [])
     let sent = 0
     const partitions = step.partitions.flatMap(({ topic, partition: index }) => {
       const partition = this.world.cluster.partition(topic, index)!
       if (!this.world.accepts(partition)) return []
       const present = idsOnLeader(partition)
-      const lacking = saved.filter((id) => partitionOf(id) === nameOf(partition) && !present.includes(id))
+      const { logStartOffset } = partition.log(partition.registration.current.leader)!
+      const undeleted = new Set(saved.flatMap(({ id, offset }) => (offset < logStartOffset ? [] : id)))
+      const lacking = [...undeleted].filter((id) => partitionOf(id) === nameOf(partition) && !present.includes(id))
       if (lacking.length > 0) this.#append(partition, lacking, at)
       sent += lacking.length
       const watched = incident.progress.partitions.find((one) => partitionName(one) === nameOf(partition))!

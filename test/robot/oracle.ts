@@ -74,17 +74,22 @@ export class Oracle {
   readonly #oldTails: Set<RecordId>
   #lostFolders = 0
   #isBrokerAskedFor = false
+  #isContinued = false
   /** How many state folders had been lost at the last read: a colleague knows nothing from before the first one. */
   #operator = 0
 
-  /** @param offlineRecords what the last leaders of the offline partitions held; the loss of any must be reported */
+  /**
+   * @param offlineRecords what the last leaders of the offline partitions held; the loss of any must be reported
+   * @param earlier the oracle of the previous recovery with this state folder, whose changes of settings must be undone too
+   */
   constructor(
     private readonly world: World,
     private readonly incident: Incident,
     offlineRecords: readonly RecordId[],
+    earlier?: Oracle,
   ) {
-    this.causes = new LossCauses(world, incident)
-    this.#settings = settingsOf(world)
+    this.causes = new LossCauses(world, incident, earlier?.causes)
+    this.#settings = earlier === undefined ? settingsOf(world) : earlier.#settings
     this.#assignments = new Map(world.partitions.map((one) => [one, one.registration.current.replicas]))
     this.#books = new Books(world, incident)
     this.#minIsr = new Map(world.partitions.map((partition) => [partition, world.cluster.minIsr(partition)]))
@@ -119,6 +124,11 @@ export class Oracle {
   /** Call it when no broker will return, and the last step asks for a new one. */
   noteBrokerAskedFor(): void {
     this.#isBrokerAskedFor = true
+  }
+
+  /** Call it if the summary is still that of the previous recovery. It may then state more than this oracle has seen. */
+  noteContinued(): void {
+    this.#isContinued = true
   }
 
   /**
@@ -291,6 +301,7 @@ export class Oracle {
     const gaps = {
       hadMishaps,
       hasForgotten: mishaps.includes('killedRun') || mishaps.includes('lostState'),
+      isContinued: this.#isContinued,
       saved: new Set(this.#saved.keys()),
       recorded: new Set([...this.#saved].filter(isNamed).map(([record]) => record)),
     }
@@ -299,7 +310,7 @@ export class Oracle {
       ...differencesFromRows(account),
       // While a step is left, `recover` prints that step instead of a summary.
       ...(this.#isBrokerAskedFor ? [] : differencesOfRecover(ending, account)),
-      ...this.#judgeConsent(account),
+      ...(this.#isContinued ? [] : this.#judgeConsent(account)),
       ...this.#judgeExit(ending.exit, account),
     ]
     for (const { kind, detail } of untrue) addTo(found, kind, `${detail};`)

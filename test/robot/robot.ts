@@ -46,8 +46,17 @@ export async function runRobot(
   world = new World(incident.scenario),
 ): Promise<Outcome> {
   await played(incident, world)
+  return recoverPlayed(incident, open, world, new Oracle(world, incident, incident.offlineRecords))
+}
+
+/** `runRobot` in a world in which the incident has already happened. */
+export async function recoverPlayed(
+  incident: Incident,
+  open: OpenProgram,
+  world: World,
+  oracle: Oracle,
+): Promise<Outcome> {
   const meter = costMeter(world, incident)
-  const oracle = new Oracle(world, incident, incident.offlineRecords)
   const mishaps = new Mishaps(world, incident, oracle)
   const program = await open(world, (isMetadata) => mishaps.beforeRequest(isMetadata), incident.readsControllers)
   const robot = new Robot(world, incident, program, oracle, mishaps)

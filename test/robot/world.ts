@@ -1,8 +1,10 @@
 import type { MetadataImage } from '../../src/kafka/cluster/controllers/replay/image.js'
 import type { Timers } from '../../src/lib/clock.js'
 import { buildCluster } from '../../src/simulator/build.js'
+import { ChangeBatch } from '../../src/simulator/controller/change-batch.js'
 import { Controller } from '../../src/simulator/controller/controller.js'
 import { DESIGNATED, Elections } from '../../src/simulator/controller/elections.js'
+import { reassign } from '../../src/simulator/controller/reassignments.js'
 import { type BrokerPorts, Events } from '../../src/simulator/events.js'
 import type { SimulatedBroker } from '../../src/simulator/model/broker.js'
 import type { SimulatedCluster } from '../../src/simulator/model/cluster.js'
@@ -29,7 +31,12 @@ export type StartFault = 'foreignFolder' | 'checkpoint' | 'noTopicId' | 'full'
 export type Move =
   | ScenarioEvent
   | { readonly elect: { readonly topic: string; readonly partition: number; readonly leader: number } }
+  | { readonly reassign: { readonly topic: string; readonly partition: number; readonly replicas: readonly number[] } }
   | { readonly timer: 'unclean' | 'balance' }
+  /** A machine with blank disks takes the id of a dead broker. It is not started yet. */
+  | { readonly newBroker: number }
+  /** This much time passes. */
+  | { readonly pause: { readonly minutes: number } }
   | { readonly fate: { readonly broker: number; readonly path?: string; readonly is: Fate } }
   /** If this broker leads, it takes records that no follower fetches. */
   | { readonly unreplicated: Records }
@@ -127,6 +134,8 @@ export class World {
   readonly committed = new Set<RecordId>()
   /** Disks that the operator has inspected or named for a copy, since their broker last ran. */
   readonly shownDisks = new Set<Disk>()
+  /** Disks that a broker has served since this set was last cleared. */
+  readonly servedDisks = new Set<Disk>()
   electsEmptiedAtOnce = false
   /** Whether the program has a shell on the brokers' hosts. */
   reachesHosts = false
@@ -269,10 +278,16 @@ export class World {
       const elections = new Elections(this.controller)
       elections.elect(DESIGNATED, { ...move.elect, designatedLeader: move.elect.leader })
       elections.commit()
+    } else if ('reassign' in move) {
+      const batch = new ChangeBatch(this.controller)
+      reassign(this.controller, batch, move.reassign.topic, move.reassign.partition, move.reassign.replicas, true)
+      batch.commit()
     } else if ('timer' in move) {
       if (move.timer === 'unclean') this.controller.electUncleanly()
       else this.controller.balanceLeaders()
     } else if ('fate' in move) await this.#seal(move.fate.broker, move.fate.path, move.fate.is)
+    else if ('newBroker' in move) await this.#replaceHost(move.newBroker)
+    else if ('pause' in move) this.clock.advance(move.pause.minutes * 60_000)
     else if ('unreplicated' in move) this.#appendAlone(move.unreplicated)
     else if ('killTogether' in move) await this.#killTogether(move.killTogether)
     else if ('blackout' in move) {
@@ -291,10 +306,14 @@ export class World {
     else await this.#apply(move)
     await this.settled()
     this.noteRefills()
-    for (const disk of this.disks) disk.isBlank &&= !this.isLive(disk)
+    for (const disk of this.disks.filter((one) => this.isLive(one))) {
+      disk.isBlank = false
+      this.servedDisks.add(disk)
+    }
     for (const partition of this.partitions) {
       const log = partition.log(partition.registration.current.leader)
-      for (const record of placesIn(partition, log).slice(0, log?.highWatermark)) this.committed.add(record)
+      const committed = log === null ? 0 : Math.max(0, log.highWatermark - log.logStartOffset)
+      for (const record of placesIn(partition, log).slice(0, committed)) this.committed.add(record)
     }
   }
 
@@ -316,6 +335,11 @@ export class World {
   async #keepVoters(keeps: boolean): Promise<void> {
     this.#keepsVoters = keeps
     for (const { id, isUp } of keeps ? [] : this.brokers) if (!isUp) await this.#apply({ brokerDown: id })
+  }
+
+  async #replaceHost(broker: number): Promise<void> {
+    for (const { path } of this.disksOf(broker)) await this.#apply({ replaceLogDir: { broker, path } })
+    this.dead.delete(broker)
   }
 
   #freezeView(forMs: number): void {
