@@ -1,9 +1,10 @@
 import { sortedIds } from '../../lib/sorted-ids.js'
 import { brokerList } from '../../lib/text/wording.js'
 import { withSightingsOutdated } from '../detectors/seen-empty.js'
+import { changed, type LogOnBroker } from '../state/change-watched.js'
 import type { IncidentEvent } from '../state/event.js'
 import { changedNodes } from '../state/node-records.js'
-import type { Incident } from '../state/progress.js'
+import type { Incident, WatchedPartition } from '../state/progress.js'
 import { downgradeDiskLogs } from '../updates/outdated-reads.js'
 
 /**
@@ -12,7 +13,7 @@ import { downgradeDiskLogs } from '../updates/outdated-reads.js'
  */
 export function withoutExpiredEvidence(
   { remembered, progress }: Incident,
-  { disksOf, sightingsOf, at }: IncidentEvent & { readonly type: 'evidenceExpired' },
+  { disksOf, sightingsOf, logs, at }: IncidentEvent & { readonly type: 'evidenceExpired' },
 ): Incident {
   const isExpired = (broker: number): boolean => disksOf.includes(broker)
   const isCurrent = ({ broker }: { readonly broker: number }): boolean => !isExpired(broker)
@@ -32,9 +33,13 @@ export function withoutExpiredEvidence(
       ...progress,
       disks: progress.disks.filter(isCurrent),
       ...(progress.looks && { looks: progress.looks.filter(isCurrent) }),
-      partitions: progress.partitions.map((watched) => downgradeDiskLogs(watched, isExpired)),
+      partitions: changed(progress, logs, withoutLog).map((watched) => downgradeDiskLogs(watched, isExpired)),
       nodes: changedNodes(progress, named, ({ id }) => (named.includes(id) ? { isUnread: true } : {})),
       timeline: named.length === 0 ? progress.timeline : [...progress.timeline, { at, text, step: null }],
     },
   }
+}
+
+function withoutLog(watched: WatchedPartition, { broker }: LogOnBroker): WatchedPartition {
+  return { ...watched, logs: watched.logs.filter(({ log }) => log.broker !== broker) }
 }

@@ -10,7 +10,10 @@ import { brokerDisksLookup } from '../disks/disks.js'
 import { isOpen, RECENT_MS, showsNewOutage } from '../outcome/lifecycle.js'
 import type { Expired } from '../state/event.js'
 import { type Leadership, leadershipLookup, partitionsLackingReplicas } from '../state/last-seen.js'
-import { brokerAskedToStart, type Incident } from '../state/progress.js'
+import type { LogOnBroker } from '../state/change-watched.js'
+import { EPOCHS_OF_A_LEADERSHIP } from '../updates/observe-brokers.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { brokerAskedToStart, type Incident, type Progress } from '../state/progress.js'
 
 // Decides how long the evidence about a broker's disks counts. Evidence is a reading of its logs, an answer about its
 // disks, a consent to give its logs up, or a sighting of an empty log. All of it describes one run of the broker, and
@@ -44,9 +47,10 @@ interface Evidence {
 export function expiredAt(incident: Incident, snapshot: ClusterSnapshot, watched: Watched, isLive: boolean): Expired {
   const { remembered, progress } = incident
   const isNewIncident = progress.finishedAt !== null && showsNewOutage(snapshot, progress)
+  const isTooOld = (at: Date): boolean => isOpen(progress) && watched.since.getTime() - at.getTime() >= RECENT_MS
   let unaccounted: ReadonlySet<number> | undefined
   const hasExpired = ({ broker, at }: Evidence): boolean => {
-    if (isNewIncident || (isOpen(progress) && watched.since.getTime() - at.getTime() >= RECENT_MS)) return true
+    if (isNewIncident || isTooOld(at)) return true
     if (!isLive || (at >= watched.since && !watched.isAfterGap)) return false
     unaccounted ??= brokersOfUnaccountedPartitions(incident, snapshot, watched)
     return hasRunByControllers(incident, snapshot, { broker, at }, watched) ?? unaccounted.has(broker)
@@ -62,9 +66,26 @@ export function expiredAt(incident: Incident, snapshot: ClusterSnapshot, watched
     disksOf: brokersOf(ofDisks).filter((broker) => !hasOnlyStrandedLogs(incident, snapshot, broker)),
     sightingsOf: brokersOf(remembered.seenEmpty.flatMap(evidenceInSightings)).map((broker) => ({
       broker,
-      isUp: snapshot.brokers.some(({ id, state }) => id === broker && state === 'up'),
+      isUp: isUp(snapshot, broker),
     })),
+    logs: isLive && isTooOld(progress.lastSeen?.at ?? snapshot.readAt) ? logsOfFormerRuns(progress, snapshot) : [],
   }
+}
+
+function isUp({ brokers }: ClusterSnapshot, broker: number): boolean {
+  return brokers.some(({ id, state }) => id === broker && state === 'up')
+}
+
+/** The stored logs that their brokers serve now, and that have had room for another leader since they were seen. */
+function logsOfFormerRuns({ partitions }: Progress, snapshot: ClusterSnapshot): LogOnBroker[] {
+  return partitions.flatMap(({ topic, partition, logs }) => {
+    const now = findPartition(snapshot.partitions, { topic, partition })
+    return logs.flatMap(({ log: { broker }, leaderEpoch }) => {
+      if (now === undefined || now.leaderEpoch < leaderEpoch + EPOCHS_OF_A_LEADERSHIP) return []
+      const isServed = isUp(snapshot, broker) && now.replicas.includes(broker) && !now.offlineReplicas.includes(broker)
+      return isServed ? { topic, partition, broker } : []
+    })
+  })
 }
 
 /** A sighting is about its own broker, and about each other replica that was empty at the time. */
@@ -77,12 +98,13 @@ function evidenceInSightings({ broker, seenAt: at, partitions, elected }: Broker
 }
 
 /**
- * Whether the broker has no replica any more, and its old disk is still to be saved. No run can change those logs, and
+ * Whether a stopped broker has no replica any more, and its old disk is still to be saved. No run can change those logs, and
  * no step would ask for that disk again.
  */
 function hasOnlyStrandedLogs(incident: Incident, snapshot: ClusterSnapshot, broker: number): boolean {
   return (
     !isZookeeperBlackout(snapshot) &&
+    !isUp(snapshot, broker) &&
     !hasReplicas(snapshot, broker) &&
     brokerDisksLookup(incident)(broker).hasStrandedLogs()
   )

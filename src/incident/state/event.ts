@@ -112,6 +112,8 @@ export interface Expired {
   readonly disksOf: readonly number[]
   /** The brokers whose logs may no longer be as empty as they were seen. */
   readonly sightingsOf: readonly { readonly broker: number; readonly isUp: boolean }[]
+  /** The logs of running brokers that were seen too long ago to show that they have shrunk since. */
+  readonly logs: readonly LogOnBroker[]
 }
 
 /**

@@ -37,7 +37,7 @@ export async function withCurrentEvidence(
   isLive: boolean,
 ): Promise<Incident> {
   const expired = expiredAt(incident, snapshot, watch.noteReading(snapshot.readAt, isLive), isLive)
-  if (expired.disksOf.length + expired.sightingsOf.length === 0) return incident
+  if (Object.values(expired).every(({ length }) => length === 0)) return incident
   const event: IncidentEvent = { type: 'evidenceExpired', ...expired, at: snapshot.readAt }
   return record(stores, snapshot.clusterId, event).catch(() => {
     watch.noteGap()
