@@ -51,7 +51,7 @@ export interface ModelProgram extends Program {
   read(): Promise<Assessment>
   /**
    * The process ends, and the next one knows only what the files of the state folder hold.
-   * @param isOneCommand whether it follows the cluster between its readings, except while it waits for an answer
+   * @param isOneCommand whether one command takes all steps, so that only a wait for an answer is a gap
    */
   restart(isOneCommand: boolean): void
 }
@@ -86,7 +86,7 @@ export async function modelProgram(
       hosts,
       supervision: new SupervisionReader(hosts, HOST_PATIENCE_MS.performed, clock.monotonicMs),
     }
-  const newPorts = (): StateFolder => ({ ...stateFolder(world, salvages), ...hostPorts() })
+  const newPorts = (): StateFolder => ({ ...stateFolder(world, salvages), ...hostPorts(), watch: new Watch() })
   const directories = world.disks.map(({ broker, path }) => ({
     broker,
     path,
@@ -137,6 +137,7 @@ export async function modelProgram(
   }
 
   let last: Assessment | undefined
+  let isEachStepACommand = false
   return {
     read,
     restart(isOneCommand) {
@@ -145,10 +146,13 @@ export async function modelProgram(
       memory.kept = parseRememberedFacts(remembered, 'the state folder')!.remembered
       progress.kept = progressOf(Buffer.from(progressText(clusterId, progress.kept)))!.value
       journals.processes.restart()
-      ports = { ...ports, ...hostPorts(), ...(isOneCommand && { watch: new Watch() }) }
+      ports = { ...ports, ...hostPorts(), watch: new Watch() }
+      isEachStepACommand = !isOneCommand
     },
     async steps() {
       const assessment = await read()
+      // A command ends with a reading, so the gap to the next one follows it.
+      if (isEachStepACommand) ports.watch?.noteGap()
       onSteps(assessment)
       last = assessment
       return stepsToJson(assessment)
