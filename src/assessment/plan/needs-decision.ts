@@ -72,9 +72,7 @@ function emptyDoubt(
   return [{ code: 'empty', reason: `the log of broker ${chosen.broker} is empty; ${danger}` }]
 }
 
-/**
- * The replicas that the cluster reports as alive and online, but whose logs could not be read. Timeouts do not count.
- */
+/** The replicas that the cluster reports as alive and online, but whose logs could not be read, or not in time. */
 export function unreadReplicas(
   { state, replicas }: PartitionEvidence,
   { brokers }: Pick<PlanningContext, 'brokers'>,
@@ -83,7 +81,6 @@ export function unreadReplicas(
   return replicas.filter(
     (replica): replica is ReplicaNotRead =>
       replica.kind === 'notRead' &&
-      replica.cause !== 'late' &&
       // A broker reports its failed log directory before the metadata shows the replica as offline.
       replica.cause !== 'offlineLogDir' &&
       acceptable(replica.broker),

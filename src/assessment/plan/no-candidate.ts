@@ -23,10 +23,15 @@ export function whyNoCandidate(
   return [...unavailable, ...others].join('; ')
 }
 
+export const WAIT_LONGER = 'read again with a longer --recovery-duration-ms'
+
+export function hasLateReplica({ replicas }: PartitionEvidence): boolean {
+  return replicas.some((replica) => replica.kind === 'notRead' && replica.cause === 'late')
+}
+
 /** The advice for a partition without a candidate. It names no broker to start: only the recovery steps decide that. */
-export function nextWithoutCandidate({ replicas }: PartitionEvidence): string {
-  const isLate = replicas.some((replica) => replica.kind === 'notRead' && replica.cause === 'late')
-  return isLate ? 'read again with a longer --recovery-duration-ms' : 'follow the steps of kafka-recovery status'
+export function nextWithoutCandidate(evidence: PartitionEvidence): string {
+  return hasLateReplica(evidence) ? WAIT_LONGER : 'follow the steps of kafka-recovery status'
 }
 
 /**

@@ -17,7 +17,7 @@ import { sharedText } from '../../kafka/replication/shared-parts.js'
 import { brokerLists } from '../../lib/shared-lists.js'
 import { electionRoute, obstacleTo } from './election-order.js'
 import { doubtsAbout } from './needs-decision.js'
-import { nextWithoutCandidate, whyNoCandidate } from './no-candidate.js'
+import { hasLateReplica, nextWithoutCandidate, WAIT_LONGER, whyNoCandidate } from './no-candidate.js'
 import type { PlannedPartition, SkipCode, SkippedPartition } from './plan.js'
 import { warningsOf } from './warnings.js'
 
@@ -84,7 +84,8 @@ export function planPartition(
   const unaccepted = !byHand ? doubts.find(({ code }) => !context.accepted.has(code)) : undefined
   if (unaccepted) {
     const next = `choose by hand (elect --leader ${partitionName(state)}=BROKER), or --accept ${unaccepted.code}`
-    return skip(unaccepted.code, unaccepted.reason, { next })
+    const mayAnswer = unaccepted.code === 'unread' && hasLateReplica(evidence)
+    return skip(unaccepted.code, unaccepted.reason, { next: mayAnswer ? `${WAIT_LONGER}, ${next}` : next })
   }
 
   const onDisks = diskLogsOf(evidence).map(({ log }) => log)

@@ -27,7 +27,7 @@ import { plannedDuringMove } from './warnings.js'
  * - Another replica newly ranks higher, or would win, as after a change of the ISR, the ELR or a broker's state.
  * - Another log has changed, unless it loses nothing both in the plan and now.
  * - A log that the plan had not read would lose records.
- * - A replica was unavailable and unread for the plan, and is back but still unread. A mere timeout does not count.
+ * - A replica was unavailable and unread for the plan, and is back but still unread.
  *
  * The plan still holds if:
  * - Another log was read for the plan, and cannot be read now. No log grows without a leader.

@@ -11,7 +11,7 @@ import { safetyOfWholeLog, type UnavailableLog, unavailableLogsOf, unreadLogsOf 
 import { type Blocker, brokersToStop, isDangerProven, startBlockersOf } from './check-start.js'
 import { isCheaper } from './cost.js'
 import { askForDiskOrGiveUp } from './disk-rules.js'
-import { leaderAfterStart, risksOfPartition, unsavedOffsetsLostIfElected } from './findings.js'
+import { leaderAfterStart, partitionsByRisk, risksOfPartition, unsavedOffsetsLostIfElected } from './findings.js'
 import { worldAfter, worldAfterStop } from './forecast.js'
 import { isFailedDirRemedied, knownStartFaults, manualFixBeforeStart } from './host-rules.js'
 import { mayStopLastLeaderAfterUncleanReturn } from './outlook.js'
@@ -220,6 +220,18 @@ function mayTruncateOwnRecords({ reading }: World, unread: readonly PartitionSta
   })
 }
 
+/**
+ * Whether this start may give a leader to a partition in which a running broker has not reported its log. That replica
+ * would truncate whatever the leader lacks, as it does after an election by a step.
+ */
+function passesOverSilentReplica(world: World, broker: number): boolean {
+  return partitionsByRisk(world).offline.some(
+    (partition) =>
+      partition.replicas.some(({ access, held }) => access === 'silent' && held === null) &&
+      (leadersAfter(partition, broker).length > 0 || risksOfPartition(partition).touched !== null),
+  )
+}
+
 function leadersAfter(partition: Partition, broker: number): readonly number[] {
   return risksOfPartition(partition).starts.find((start) => start.broker === broker)?.leaders ?? []
 }
@@ -288,6 +300,7 @@ export function startOrRepairStep(world: World, host: BrokerWithDisks): Proposed
     partitions: [...led, ...electable, ...emptied].map((partition) => partition.state),
     reachedCap: path.reachedCap,
     accept: [
+      ...(passesOverSilentReplica(world, broker) ? (['unread'] as const) : []),
       ...(unsaved !== null || mayTruncateOwnRecords(world, unread) ? (['unreadLog'] as const) : []),
       ...(failedDirs.some((dir) => !isFailedDirRemedied(world, host, dir)) ? (['repairDisk'] as const) : []),
       // The fix of a destructive fault was skipped or cannot be verified, so the start itself needs an acknowledgement.

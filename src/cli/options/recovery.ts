@@ -73,7 +73,7 @@ export function withRecoveryDuration(command: Command): Command {
   return command.addOption(
     option(
       '--recovery-duration-ms <n>',
-      'wait this long for a broker to report its logs; a slower broker is not a candidate',
+      'wait this long for a broker to report its logs; to elect without a slower one, accept unread',
     )
       .argParser(milliseconds)
       .default(RECOVERY_DEFAULTS.recoveryDurationMs),

@@ -1,5 +1,6 @@
+import { DeadlineError, withDeadline } from '../../lib/deadline.js'
 import type { AnyRpc, RequestInput } from '../protocol/schema/rpc.js'
-import type { BrokerAddress } from '../protocol/transport/address.js'
+import { type BrokerAddress, formatAddress } from '../protocol/transport/address.js'
 import { type Answer, BrokerConnection, type RequestOptions } from '../protocol/transport/connection.js'
 import type { TransportSettings } from '../protocol/transport/settings.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
@@ -12,7 +13,7 @@ export class BrokerLink {
   readonly address: BrokerAddress
   readonly #settings: TransportSettings
   #opening: Promise<BrokerConnection> | null = null
-  /** The timeout of the request that started `#opening`. */
+  /** The time limit of `#opening`. */
   #openingTimeoutMs = Number.POSITIVE_INFINITY
   /** When a response last had a throttle time, in the time of `performance.now()`. */
   #throttledAt = Number.NEGATIVE_INFINITY
@@ -30,34 +31,45 @@ export class BrokerLink {
     this.#opened = opened ?? null
   }
 
-  /** @throws TransportError */
-  async connection(timeoutMs: number): Promise<BrokerConnection> {
+  /** Connects within `CONNECT_TIMEOUT_MS` at most. @throws TransportError */
+  connection(timeoutMs: number): Promise<BrokerConnection> {
+    return this.#connect(Math.min(timeoutMs, CONNECT_TIMEOUT_MS), timeoutMs)
+  }
+
+  /**
+   * Connects with all of `timeoutMs`, to read or save logs. An overloaded broker can take longer than
+   * `CONNECT_TIMEOUT_MS` to answer at all, and may hold the only copy of records.
+   * @throws TransportError
+   */
+  patientConnection(timeoutMs: number): Promise<BrokerConnection> {
+    return this.#connect(timeoutMs, timeoutMs)
+  }
+
+  /** One attempt takes at most `attemptMs`. With the wait for the attempt of another request, it is `timeoutMs`. */
+  async #connect(attemptMs: number, timeoutMs: number): Promise<BrokerConnection> {
     const current = this.#opening
     if (current !== null) {
-      // If a request with a far shorter timeout started this attempt, its failure proves nothing, so try again.
-      const hadShortTimeout = 2 * this.#openingTimeoutMs < Math.min(timeoutMs, CONNECT_TIMEOUT_MS)
+      // The failure of a far shorter attempt proves nothing, so try again. A patient request does that after any shorter one.
+      const hadShortTimeout = (attemptMs > CONNECT_TIMEOUT_MS ? 1 : 2) * this.#openingTimeoutMs < attemptMs
       const joinedAt = performance.now()
       try {
-        const connection = await current
+        const isTooLong = this.#opened === null && this.#openingTimeoutMs > Math.max(attemptMs, CONNECT_TIMEOUT_MS)
+        const connection = await (isTooLong ? this.#joinFor(attemptMs, current) : current)
         if (connection.isOpen) return connection
       } catch (error) {
         const isUnanswered = error instanceof TransportError && ['timeout', 'connection'].includes(error.failure)
         if (!hadShortTimeout || !isUnanswered) throw error
-        return this.connection(Math.max(1, timeoutMs - (performance.now() - joinedAt)))
+        const leftMs = Math.max(1, timeoutMs - (performance.now() - joinedAt))
+        return this.#connect(Math.min(attemptMs, leftMs), leftMs)
       }
     }
     if (this.#opening === current) {
       const { signal } = this.#closed
       // A request in progress must not reopen a closed link, because nothing would close the new connection.
       if (signal.aborted) throw new TransportError('connection', 'the connection was closed by this program', false)
-      const opening = BrokerConnection.open(
-        this.address,
-        this.#settings,
-        Math.min(timeoutMs, CONNECT_TIMEOUT_MS),
-        signal,
-      )
+      const opening = BrokerConnection.open(this.address, this.#settings, attemptMs, signal)
       this.#opening = opening
-      this.#openingTimeoutMs = timeoutMs
+      this.#openingTimeoutMs = attemptMs
       this.#opened = null
       opening.then(
         (connection) => {
@@ -68,7 +80,15 @@ export class BrokerLink {
         },
       )
     }
-    return this.connection(timeoutMs)
+    return this.#connect(attemptMs, timeoutMs)
+  }
+
+  /** Waits for a patient attempt without taking on its time limit. */
+  #joinFor(timeoutMs: number, opening: Promise<BrokerConnection>): Promise<BrokerConnection> {
+    const late = () => `${formatAddress(this.address)} did not complete connecting within ${Math.ceil(timeoutMs)} ms`
+    return withDeadline(timeoutMs, late, () => opening).catch((error: unknown) => {
+      throw error instanceof DeadlineError ? new TransportError('timeout', error.message, false) : error
+    })
   }
 
   /**

@@ -65,6 +65,7 @@ async function fetchAs(
       partitionMaxBytes: maxBytesPerPartition,
     })),
   }))
+  await link.patientConnection(timeoutMs)
   const maxWaitMs = Math.min(replicaId === CONSUMER_REPLICA_ID ? REMOTE_WAIT_MS : waitMs, Math.floor(timeoutMs / 2))
   const { body, throttleTimeMs } = await link.request(
     FetchRecords,

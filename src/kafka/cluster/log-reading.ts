@@ -93,6 +93,6 @@ export async function nextProbes(
 }
 
 /** The milliseconds until the deadline, and at least 1. */
-export function remainingTime({ deadline }: BrokerReadOptions): number {
+export function remainingTime({ deadline }: Pick<BrokerReadOptions, 'deadline'>): number {
   return Math.max(1, Math.round(deadline - performance.now()))
 }

@@ -5,7 +5,7 @@ import { errorText } from '../../lib/text/error-text.js'
 import { nullIfUnanswered, TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import type { ReplicaLogOptions } from './cluster.js'
-import type { BrokerReadOptions, OwnRead, ReplicaLogResults } from './log-reading.js'
+import { type BrokerReadOptions, type OwnRead, type ReplicaLogResults, remainingTime } from './log-reading.js'
 import { byPartitionInSlices, PartitionMap } from './partition-map.js'
 import { readLogDirs } from './read-log-dirs.js'
 import { readBrokerLogs } from './read-replica-logs.js'
@@ -162,8 +162,10 @@ async function readBroker(
       ? `broker ${broker} throttles this client (request quota) and did not report its logs within ${options.durationMs} ms`
       : `broker ${broker} did not report its logs within ${options.durationMs} ms`
   try {
-    await withDeadline(Math.max(1, deadline - performance.now()), late, async () => {
-      const identity = await session.identity(broker, link)
+    await withDeadline(remainingTime({ deadline }), late, async () => {
+      session.refuseWhileSilent(broker)
+      await link.patientConnection(remainingTime({ deadline }))
+      const identity = await session.identity(broker, link, remainingTime({ deadline }))
       // An unconfirmed broker is still read. If the operator gave its address, write.ts then refuses every write.
       if (identity.kind === 'wrong') throw new WrongBrokerError(identity.text)
       const shortHistories: PartitionState[] = []
@@ -235,8 +237,7 @@ async function readPlacements(
   partitions: readonly PartitionState[],
   deadline: number,
 ): Promise<readonly LogDir[]> {
-  const timeoutMs = Math.max(1, deadline - performance.now())
-  const read = await readLogDirs(link, broker, partitions, true, timeoutMs).catch(nullIfUnanswered)
+  const read = await readLogDirs(link, broker, partitions, true, remainingTime({ deadline })).catch(nullIfUnanswered)
   return read?.kind === 'read' ? read.logDirs : []
 }
 

@@ -391,11 +391,11 @@ export class ClusterSession {
   }
 
   /** Checks whether the server on this link is broker `id`. Each link is checked once. @throws TransportError */
-  async identity(id: number, link: BrokerLink): Promise<Identity> {
+  async identity(id: number, link: BrokerLink, timeoutMs = this.requestTimeoutMs): Promise<Identity> {
     this.refuseWhileSilent(id)
     const known = this.#state.identities.get(id)
     if (known?.link === link) return known.identity
-    const identity = this.clusterId().then((clusterId) => identify(link, id, clusterId, this.requestTimeoutMs))
+    const identity = this.clusterId().then((clusterId) => identify(link, id, clusterId, timeoutMs))
     this.#state.identities.set(id, { link, identity })
     identity.then(
       (found) => {

@@ -162,17 +162,20 @@ function partition(third: ReplicaRead, differing: Partial<PartitionState> = {}):
 }
 
 describe('what is left to the operator', () => {
-  it.each(['permission', 'connection', 'error', 'wrongBroker', 'moving'] as const)(
+  it.each(['permission', 'connection', 'error', 'wrongBroker', 'moving', 'late'] as const)(
     'a replica that is alive but was not read (%s)',
     (cause) => {
       expect(planPartition(partition(notRead(3, cause)), UP)).toMatchObject({ code: 'unread' })
     },
   )
 
-  it('not one that answered too late: that is warned of', () => {
+  it('one that answered too late is still warned of once that is accepted', () => {
     const decided = planPartition(partition(notRead(3, 'late'), { isr: [2], elr: null, lastKnownElr: null }), UP)
     expect(decided).toMatchObject({ code: 'blocked', blockedBy: 2 })
-    expect(codesOf(planPartition(partition(notRead(3, 'late')), UP))).toEqual(['late'])
+    expect(codesOf(planPartition(partition(notRead(3, 'late')), { ...UP, accepted: ALL }))).toEqual([
+      'accepted',
+      'late',
+    ])
   })
 
   it('a log without epochs that ends after the first by rank', () => {
@@ -259,7 +262,10 @@ describe('the method on stock brokers', () => {
     const empty = replicaLog(2, { logStartOffset: 0, logEndOffset: 0, epochs: [] })
     const evidence = { ...partition(notRead(3, 'late')), replicas: [empty, best, notRead(3, 'late')] }
     const state = { ...evidence.state, replicas: [2, 1, 3] }
-    expect(planPartition({ ...evidence, state }, UP)).toMatchObject({ method: 'reorder', electionOrder: [1, 3, 2] })
+    expect(planPartition({ ...evidence, state }, { ...UP, accepted: ALL })).toMatchObject({
+      method: 'reorder',
+      electionOrder: [1, 3, 2],
+    })
   })
 
   it('under a forced unclean election is blocked where Kafka would take another', () => {

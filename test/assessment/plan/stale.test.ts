@@ -40,7 +40,7 @@ const EVIDENCE: PartitionEvidence = {
   replicas: [notRead(4, 'down'), log(1, 80), log(2, 100), notRead(3, 'late')],
   readAt: new Date(0),
 }
-const decided = planPartition(EVIDENCE, CONTEXT)
+const decided = planPartition(EVIDENCE, { ...CONTEXT, accepted: new Set(['unread']) })
 if (!isPlanned(decided)) throw new Error(decided.reason)
 const PLAN = decided
 
@@ -264,7 +264,7 @@ function effectOn(
     ),
   )
   const isBack = now.replicas.some(
-    (one) => one.kind === 'notRead' && one.cause === 'connection' && wasAway.has(one.broker),
+    (one) => one.kind === 'notRead' && ['connection', 'late'].includes(one.cause) && wasAway.has(one.broker),
   )
   return isBack ? 'unread' : null
 }
