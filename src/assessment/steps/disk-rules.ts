@@ -10,7 +10,7 @@ import { cheapestRecoveryOf } from './path.js'
 import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
 
-function mountQuestion(broker: number, partitions: readonly TopicPartition[]): ProposedStep {
+export function mountQuestion(broker: number, partitions: readonly TopicPartition[]): ProposedStep {
   return { action: { kind: 'declare', broker, question: 'mount', logDir: null }, partitions }
 }
 

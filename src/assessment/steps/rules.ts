@@ -13,10 +13,10 @@ import {
 import { restoreFailedControllers } from './controller-rules.js'
 import { pendingLogCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
-import { isOnlyDamage } from './damaged-records.js'
 import { askToMountOrGiveUpDisk, askWhereDisksAreMounted } from './disk-rules.js'
 import { askToUnblockElection, electWhereWaitingGainsNothing, recreateLostPartitionsEmpty } from './elect-rules.js'
 import { partitionsByRisk } from './findings.js'
+import { givesUpRecords, withGivingUpLast } from './give-up-order.js'
 import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
 import { brokersToInspect, inspectViaMountOrProfileCommand } from './inspect-rules.js'
 import {
@@ -96,7 +96,8 @@ const UNTIL_FIRST_BROKER: readonly Rule[] = [
 
 /** The steps that can be done next, from the first rule that has any. Empty if the recovery is complete. */
 export function nextStepsFromRules(world: World): readonly ProposedStep[] {
-  const steps = stepsOfFirstRule(world, isZookeeperBlackout(world.reading.snapshot) ? UNTIL_FIRST_BROKER : RULES)
+  const rules = isZookeeperBlackout(world.reading.snapshot) ? UNTIL_FIRST_BROKER : RULES
+  const steps = stepsOfFirstRule(world, rules).map((step) => withGivingUpLast(world, step))
   if (!steps.some(({ action }) => action.kind === 'wait' && action.until === 'caughtUp')) return steps
   // Followers can take hours, and the partitions for which a copy is offered stay offline until that is answered.
   const questions = stepsOfFirstRule(world, [copyLogs]).filter(({ action }) => action.kind === 'declare')
@@ -123,7 +124,7 @@ function stepsOfFirstRule(world: World, rules: readonly Rule[]): readonly Propos
 /** Saves at-risk records at once. Damaged ones wait until the disks are declared and read, since one of those may have them. */
 function saveReadableRecordsFirst(world: World): ProposedStep | null {
   const step = saveAtRiskRecordsFirst(world)
-  if (step?.action.kind !== 'save' || !isOnlyDamage(world, step.action.records)) return step
+  if (step === null || !givesUpRecords(world, step)) return step
   const inquiries = [
     holdRestartingNodes,
     awaitAnswers,

@@ -22,9 +22,14 @@ export function hasMountsToRead({ state, disks }: DisksOfBroker): boolean {
  * Whether the operator was asked where the disks are mounted, and their answer leaves nothing to read. The steps then
  * stop waiting for the logs that were not found. Example: the operator names a mount of /data/a only, and orders-1 is
  * in /data/b. Once /data/a is read, orders-1 is as unreadable as if they had named no path.
+ *
+ * An answer from before a step stopped the broker does not count, because that stop frees the disks.
  */
 export function hasNoMoreToMount(broker: DisksOfBroker): boolean {
-  return broker.disks.pending.some(({ mountAsked }) => mountAsked) && !hasMountsToRead(broker)
+  const { pending, isAsLastRead } = broker.disks
+  return (
+    pending.some(({ mountAsked, by }) => mountAsked && (by === 'stop' || !isAsLastRead)) && !hasMountsToRead(broker)
+  )
 }
 
 /** Whether a log's records can be saved from a mount. The profile's inspect command reads a log, but gives no mount. */
