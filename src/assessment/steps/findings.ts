@@ -340,7 +340,7 @@ function startEffect(replica: Replica, partition: Partition, contest: Contest): 
 /** Maximum saves of an emptied leader before it is stopped anyway. Without a limit, producers could delay the stop forever. */
 export const MAX_SAVES_OF_EMPTIED_LEADER = 3
 
-/** The offsets that an unavailable replica is known to truncate when it returns and follows the current leader. */
+/** The offsets that a replica outside the ISR is known to truncate once it follows the current leader. */
 export function rangesTruncatedOnReturn(
   { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
   { held, passedByRetention }: Pick<Replica, 'held' | 'passedByRetention'>,
@@ -356,6 +356,9 @@ export function rangesTruncatedOnReturn(
  * whatever the leader lacks. Example: broker 2 is down with offsets 0-12, and broker 1 leads with 0-9. Offsets 10-12
  * must be saved before broker 2 starts. If the log of broker 1 is suspect and ranks lower, broker 1 has to be stopped,
  * so that broker 2 can lead instead.
+ *
+ * A running replica outside the ISR may not have reached the leader yet, and truncates as soon as it does. Its records
+ * are saved like those of any other copy that can be read.
  */
 function findingsWithLeader({ state, replicas, secured, saves }: Partition): PartitionRisks {
   const leader = replicas.find(({ broker }) => broker === state.leader)
@@ -379,8 +382,13 @@ function findingsWithLeader({ state, replicas, secured, saves }: Partition): Par
     source === 'disk' && held !== null && leaderLog !== null
       ? rangesOfReusedEpochs(leaderLog, held, state.leaderEpoch)
       : NONE
+  const outOfSync = replicas.filter(
+    (replica) =>
+      replica.access === 'away' ||
+      (replica.source !== null && replica !== leader && !state.isr.includes(replica.broker)),
+  )
   const unsaved: UnsavedOffsets[] = [
-    ...away.map((replica) => ({
+    ...outOfSync.map((replica) => ({
       replica,
       diverged: lostBy(replica),
       doubtful: withoutRanges(

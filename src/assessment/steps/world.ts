@@ -323,7 +323,7 @@ function replicaOf(
     log,
     held,
     isExact: reported === null && seen?.source === 'disk' && seen.isDamaged !== true,
-    passedByRetention: isAway ? rangesPassedByRetention(held, watched, evidence) : null,
+    passedByRetention: isAway || !state.isr.includes(broker) ? rangesPassedByRetention(held, watched, evidence) : null,
     leftBehind: isOnDisk ? rangesLeftBehind(held, watched) : null,
     tear: reported === null ? tearOf(seen, watched) : null,
     source: reported === null ? diskSource : 'broker',

@@ -4,7 +4,7 @@ import { compactedGaps, unmatchedIn } from '../../kafka/replication/log-ranges.j
 import { allRangesOf, rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges, mergeRanges, type OffsetRange, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
-import { logsSeenIn, type Progress, type SavedRanges, type WatchedPartition } from '../state/progress.js'
+import { logsSeenIn, type Progress, type SavedRanges, type SeenLog, type WatchedPartition } from '../state/progress.js'
 
 /**
  * What became of each offset that a replica had, and that the partition's leader lacks. No offset is in two of the
@@ -33,7 +33,7 @@ export interface Ledger {
   readonly salvageMissing: readonly OffsetRange[]
   /** The operator has given them up, or has declared their disk lost. */
   readonly givenUp: readonly OffsetRange[]
-  /** An offline replica or a replaced log held them when it was last read. */
+  /** A replica that does not follow the leader yet, or a replaced log, held them when it was last read. */
   readonly onDisk: readonly OffsetRange[]
   /** They are gone, and no one has given them up. */
   readonly lost: readonly OffsetRange[]
@@ -75,7 +75,7 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
   // An operator who confirms an election or declares a disk lost counts on the salvage, and has not given it up.
   const salvageMissing = take(inSalvages)
   const writtenOff = take(watched.writtenOff ?? NONE)
-  const onDisk = take(open.length === 0 ? NONE : rangesIn(offlineLogsOf(watched)))
+  const onDisk = take(open.length === 0 ? NONE : rangesIn(untruncatedLogsOf(watched)))
   return {
     replayed,
     deleted,
@@ -281,9 +281,9 @@ export function allSalvageFoldersIn(progress: Progress): string[] {
   return [...new Set([progress, ...(progress.earlier ?? [])].flatMap(salvageFoldersIn).concat(inherited))]
 }
 
-/** The brokers whose offline replicas held some of `ranges` when they were last read. */
+/** The brokers that held some of `ranges` when they were last read, and have not followed the leader since. */
 export function brokersHolding(watched: WatchedPartition, ranges: readonly OffsetRange[]): number[] {
-  return offlineLogsOf(watched).flatMap((log) => (commonRanges(ranges, log.ranges).length > 0 ? log.broker : []))
+  return untruncatedLogsOf(watched).flatMap((log) => (commonRanges(ranges, log.ranges).length > 0 ? log.broker : []))
 }
 
 /** The salvage folders that have some of `ranges`. */
@@ -291,13 +291,16 @@ export function foldersHolding({ saved }: WatchedPartition, ranges: readonly Off
   return saved.flatMap((salvage) => (commonRanges(ranges, salvage.ranges).length > 0 ? salvage.folder : []))
 }
 
-function offlineLogsOf({
+/** The logs of offline replicas, of running ones that were read outside the present leader's ISR, and replaced logs. */
+function untruncatedLogsOf({
   state,
   logs,
   replacedLogs = NONE,
 }: WatchedPartition): { broker: number; ranges: readonly OffsetRange[] }[] {
+  const isOutOfSync = ({ log, source, leaderEpoch }: SeenLog): boolean =>
+    state?.leader != null && source === 'broker' && leaderEpoch === state.leaderEpoch && !state.isr.includes(log.broker)
   return logs
-    .filter(({ log }) => state?.offlineReplicas.includes(log.broker) === true)
+    .filter((seen) => state?.offlineReplicas.includes(seen.log.broker) === true || isOutOfSync(seen))
     .map(({ log, salvageable }) => salvageable ?? log)
     .concat(replacedLogs)
     .map((log) => ({ broker: log.broker, ranges: allRangesOf(log) }))
