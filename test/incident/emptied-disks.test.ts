@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import type { StepJson } from '../../src/cli/json/steps-json.js'
 import { contentsOf } from '../cli/harness.js'
 import { runInProcess } from '../cli/in-process.js'
 import { logTo, onePartition, RECOVER } from '../cli/one-partition.js'
@@ -156,8 +157,8 @@ async function ledSinceEpoch5(isr: readonly number[], leaderEpoch: number, older
   for (const id of Object.keys(down)) await night.run('declare', '--broker', id, '--disks', 'intact')
   const nextSteps = async (): Promise<string[]> =>
     (await night.json('status')).steps
-      .filter(({ state }) => state !== 'done')
-      .map(({ kind, broker }) => `${kind} ${broker}`)
+      .filter(({ state }: StepJson) => state !== 'done')
+      .map(({ kind, broker }: StepJson) => `${kind} ${broker}`)
   const mount = async (id: number) => {
     const path = join(night.folder, `disk${id}`)
     await night.simulator.writeDisk(id, '/d', path)
@@ -273,7 +274,7 @@ const PARTIAL_MOUNTS = [
   [['/e', '/unused'], ['/d']],
 ]
 
-test.each(ISRS.flatMap((isr) => PARTIAL_MOUNTS.map((mounts) => [isr, ...mounts])))(
+test.each(ISRS.flatMap((isr) => PARTIAL_MOUNTS.map((mounts) => [isr, mounts[0]!, mounts[1]] as const)))(
   'if %j may have copied an emptied log, and the old one is not in the mounted %j (peers have %j), no record is lost',
   async (isr, mounted, peerDirs) => {
     const { stepsAfterMounting, logEnds } = await refilledBesideOtherDirectories(isr, logTo(20), peerDirs)
@@ -347,6 +348,6 @@ test.each([
     if ((await night.nextSteps())[0] === 'declare 1') await mount(1)
     await night.walk()
     expect(contentsOf(simulator)[0]?.logs.map(({ logEndOffset }) => logEndOffset)).toEqual([6, 6, 6])
-    expect((await json('status')).steps.map(({ kind }) => kind)).not.toContain('acknowledgeWiped')
+    expect((await json('status')).steps.map(({ kind }: StepJson) => kind)).not.toContain('acknowledgeWiped')
   },
 )

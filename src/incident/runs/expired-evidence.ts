@@ -1,9 +1,10 @@
 import { sortedIds } from '../../lib/sorted-ids.js'
 import { brokerList } from '../../lib/text/wording.js'
 import { withSightingsOutdated } from '../detectors/seen-empty.js'
+import { afterTargetsStarted } from '../disks/copies.js'
 import { changed, type LogOnBroker } from '../state/change-watched.js'
 import type { IncidentEvent } from '../state/event.js'
-import { changedNodes } from '../state/node-records.js'
+import { changedNodes, latestOf } from '../state/node-records.js'
 import type { Incident, WatchedPartition } from '../state/progress.js'
 import { downgradeDiskLogs } from '../updates/outdated-reads.js'
 
@@ -13,7 +14,7 @@ import { downgradeDiskLogs } from '../updates/outdated-reads.js'
  */
 export function withoutExpiredEvidence(
   { remembered, progress }: Incident,
-  { disksOf, sightingsOf, logs, at }: IncidentEvent & { readonly type: 'evidenceExpired' },
+  { disksOf, ran, sightingsOf, logs, at }: IncidentEvent & { readonly type: 'evidenceExpired' },
 ): Incident {
   const isExpired = (broker: number): boolean => disksOf.includes(broker)
   const isCurrent = ({ broker }: { readonly broker: number }): boolean => !isExpired(broker)
@@ -30,11 +31,19 @@ export function withoutExpiredEvidence(
       ...(remembered.declarations && { declarations: remembered.declarations.filter(isCurrent) }),
     },
     progress: {
-      ...progress,
+      ...afterTargetsStarted(progress, new Set(ran)),
       disks: progress.disks.filter(isCurrent),
       ...(progress.looks && { looks: progress.looks.filter(isCurrent) }),
       partitions: changed(progress, logs, withoutLog).map((watched) => downgradeDiskLogs(watched, isExpired)),
-      nodes: changedNodes(progress, named, ({ id }) => (named.includes(id) ? { isUnread: true } : {})),
+      nodes: changedNodes(progress, disksOf, ({ id, isUnread, hasTruncated, ranAfter }) => ({
+        isUnread: isUnread || named.includes(id),
+        hasTruncated: hasTruncated || (isUnread && ran.includes(id)),
+        // An expired inspection must not count again if its file is imported a second time.
+        ranAfter: latestOf([
+          ranAfter,
+          progress.disks.find(({ broker }) => broker === id && isExpired(id))?.inspectedAt,
+        ]),
+      })),
       timeline: named.length === 0 ? progress.timeline : [...progress.timeline, { at, text, step: null }],
     },
   }

@@ -1,3 +1,4 @@
+import { findPartition } from '../../kafka/cluster/partition-map.js'
 import {
   type ClusterSnapshot,
   hasReplicas,
@@ -8,12 +9,11 @@ import { sortedIds } from '../../lib/sorted-ids.js'
 import type { BrokerSeenEmpty } from '../detectors/seen-empty.js'
 import { brokerDisksLookup } from '../disks/disks.js'
 import { isOpen, RECENT_MS, showsNewOutage } from '../outcome/lifecycle.js'
+import type { LogOnBroker } from '../state/change-watched.js'
 import type { Expired } from '../state/event.js'
 import { type Leadership, leadershipLookup, partitionsLackingReplicas } from '../state/last-seen.js'
-import type { LogOnBroker } from '../state/change-watched.js'
-import { EPOCHS_OF_A_LEADERSHIP } from '../updates/observe-brokers.js'
-import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { brokerAskedToStart, type Incident, type Progress } from '../state/progress.js'
+import { EPOCHS_OF_A_LEADERSHIP, hasLedSince, ledLastBy } from '../updates/observe-brokers.js'
 
 // Decides how long the evidence about a broker's disks counts. Evidence is a reading of its logs, an answer about its
 // disks, a consent to give its logs up, or a sighting of an empty log. All of it describes one run of the broker, and
@@ -62,8 +62,17 @@ export function expiredAt(incident: Incident, snapshot: ClusterSnapshot, watched
     ...progress.disks.flatMap(({ broker, readAt }) => (readAt === undefined ? [] : { broker, at: readAt })),
     ...(progress.looks ?? []),
   ]
+  const disksOf = brokersOf(ofDisks).filter((broker) => !hasOnlyStrandedLogs(incident, snapshot, broker))
+  const ran = (remembered.declarations ?? []).filter(
+    (fact) =>
+      disksOf.includes(fact.broker) &&
+      !isUp(snapshot, fact.broker) &&
+      (hasRunByControllers(incident, snapshot, fact, watched) ??
+        hasLedSince(fact, ledLastBy(fact.broker, { snapshot, isLive }))),
+  )
   return {
-    disksOf: brokersOf(ofDisks).filter((broker) => !hasOnlyStrandedLogs(incident, snapshot, broker)),
+    disksOf,
+    ran: sortedIds(ran.map(({ broker }) => broker)),
     sightingsOf: brokersOf(remembered.seenEmpty.flatMap(evidenceInSightings)).map((broker) => ({
       broker,
       isUp: isUp(snapshot, broker),

@@ -110,6 +110,8 @@ export type FactEvent =
 export interface Expired {
   /** The brokers whose disk readings, declarations and consents end. */
   readonly disksOf: readonly number[]
+  /** Those of `disksOf` that are known to have run, and so may have truncated their logs. */
+  readonly ran: readonly number[]
   /** The brokers whose logs may no longer be as empty as they were seen. */
   readonly sightingsOf: readonly { readonly broker: number; readonly isUp: boolean }[]
   /** The logs of running brokers that were seen too long ago to show that they have shrunk since. */

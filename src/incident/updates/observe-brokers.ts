@@ -172,7 +172,10 @@ function toReadAgain({ isProvisional, ...disk }: HandledDisk): HandledDisk {
  * quorum, and is declared gone. The rebuilt quorum lists it as unreachable for one more session, and only then takes
  * its partitions offline. The node of a single-node cluster is not fenced until its own next start.
  */
-export function ledLastBy(broker: number, { snapshot, isLive }: Reading): Declaration['lastLed'] {
+export function ledLastBy(
+  broker: number,
+  { snapshot, isLive }: Pick<Reading, 'snapshot' | 'isLive'>,
+): Declaration['lastLed'] {
   const isStillUnfenced =
     snapshot.brokers.some(({ id, state }) => id === broker && state === 'unreachable') ||
     snapshot.nodes?.some(({ id, isUnfenced }) => id === broker && isUnfenced) === true
@@ -256,16 +259,21 @@ function stillDown(fact: Declaration, reading: Reading): Declaration {
   const lastLed = ledLastBy(fact.broker, reading)
   if (lastLed === null) return fact
   if (fact.lastLed === null) return { ...fact, lastLed }
-  const epochs = new Map(fact.lastLed.map((led) => [partitionName(led), led.leaderEpoch]))
-  const hasRun = lastLed.some((led) => {
-    const epoch = epochs.get(partitionName(led))
-    return epoch === undefined || led.leaderEpoch >= epoch + EPOCHS_OF_A_LEADERSHIP
-  })
-  if (hasRun) return { ...fact, phase: 'past' }
+  if (hasLedSince(fact, lastLed)) return { ...fact, phase: 'past' }
   // That a broker has led on its new disk still matters after another replica was elected.
   return fact.disks === 'emptied'
     ? { ...fact, lastLed: fact.lastLed.map((led) => findPartition(lastLed, led) ?? led) }
     : { ...fact, lastLed }
+}
+
+/** Whether a stopped broker has led since the declaration. `lastLed` is what `ledLastBy` gives now. */
+export function hasLedSince(fact: Declaration, lastLed: Declaration['lastLed']): boolean {
+  if (fact.phase !== 'down' || fact.lastLed === null || lastLed === null) return false
+  const epochs = new Map(fact.lastLed.map((led) => [partitionName(led), led.leaderEpoch]))
+  return lastLed.some((led) => {
+    const epoch = epochs.get(partitionName(led))
+    return epoch === undefined || led.leaderEpoch >= epoch + EPOCHS_OF_A_LEADERSHIP
+  })
 }
 
 function failedDirsOf(

@@ -278,7 +278,7 @@ describe('a broker that has run since its disk was read', () => {
     await simulator.apply({ brokerUp: 3 })
     await simulator.apply({ brokerDown: 3 })
     rmSync(join(folder, 'home'), { recursive: true })
-    await expect(importing()).rejects.toThrow(/is outdated: the broker has run after/)
+    await expect(importing()).rejects.toThrow(/is outdated: the broker may have run after/)
   })
 
   test('is noticed by its epoch alone', async () => {

@@ -55,7 +55,7 @@ describe('a protective stop', () => {
     pass(HOLD_MS - 1)
     await night.simulator.apply({ brokerUp: 1 })
     await night.walk(async ({ kind }) => kind !== 'stop')
-    expect(await next(night)).toMatchObject({ id: 'stop-1.2', accept: ['supervised'] })
+    expect(await next(night)).toMatchObject({ id: 'stop-1.2', accept: ['unprovenStop', 'supervised'] })
     expect(unwrapped((await night.run('status')).stdout)).toMatch(/a supervisor is restarting it.*To hold it down/)
     await night.simulator.apply({ brokerDown: 1 })
     await night.walk(async ({ kind }) => kind !== 'wait')
@@ -69,12 +69,21 @@ describe('a protective stop', () => {
   test.each([
     ['answers while it is fenced', {}, [{ brokerFenced: 1 }]],
     ['has fetched metadata between two readings', {}, [{ brokerFenced: 1 }, { brokerDown: 1 }]],
-    ['has registered', { bootstrapController: true }, [{ brokerFenced: 1 }, { brokerDown: 1 }]],
   ])('is timed anew when the broker %s', async (_, parts, events) => {
     const night = await stopped(parts)
     await next(night)
     pass(HOLD_MS)
     for (const event of events) await night.simulator.apply(event)
+    expect((await next(night))?.id).toBe('hold-1')
+  })
+
+  test('is timed anew when the broker has registered, which also ends what was known of its disks', async () => {
+    const night = await stopped({ bootstrapController: true })
+    await next(night)
+    pass(HOLD_MS)
+    for (const event of [{ brokerFenced: 1 }, { brokerDown: 1 }]) await night.simulator.apply(event)
+    expect((await next(night))?.id).toBe('declare-1')
+    await night.run('declare', '--broker', '1', '--disks', 'emptied')
     expect((await next(night))?.id).toBe('hold-1')
   })
 

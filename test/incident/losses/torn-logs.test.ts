@@ -90,7 +90,7 @@ async function spoiltDisk(simulator: Played['simulator'], folder: string, tornBy
 }
 
 const withBrokers = (progress: Progress, ...states: string[]) =>
-  ({ ...progress, brokers: states.map((state, index) => ({ id: index + 1, state })) }) as Progress
+  ({ ...progress, brokers: states.map((state, index) => ({ id: index + 1, state })) }) as unknown as Progress
 const tornOn = (...brokers: number[]) => brokers.map((broker) => ({ topic: 't', partition: 0, broker }))
 
 test('only a running broker whose tear is news counts as having returned unread', () => {

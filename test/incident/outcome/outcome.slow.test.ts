@@ -64,8 +64,8 @@ async function afterElection(): Promise<Played & { readonly salvage: string }> {
   return { ...night, salvage: (await summary(night)).folders[0] }
 }
 
-/** Broker 4 dies with 5 offsets of payments-0 that broker 5 lacks, and its disk can be read. */
-async function secondOutage(night: Played): Promise<void> {
+/** Broker 4 dies with 5 offsets of payments-0 that broker 5 lacks, and its disk can be read. `third` answers again for broker 3. */
+async function secondOutage(night: Played, third?: readonly string[]): Promise<void> {
   const disk = join(night.folder, 'disk-4')
   await night.simulator.apply({ brokerDown: 5 })
   await night.simulator.apply({ appendRecords: { topic: 'payments', partition: 0, records: 5 } })
@@ -73,6 +73,7 @@ async function secondOutage(night: Played): Promise<void> {
   await night.simulator.apply({ brokerUp: 5 })
   await night.simulator.writeDisk(4, '/d', disk)
   await night.run('declare', '--broker', '4', '--disks', 'readable', '--log-dir', disk)
+  if (third) await night.run('declare', '--broker', '3', ...third)
   await night.run('recover', '--step', 'inspect-4', '--yes')
   expect(await night.run('recover', '--step', 'copyTarget', '--skip')).toMatchObject({ exit: 0 })
 }
@@ -174,7 +175,7 @@ test.each([
   await night.run(...skip)
   await night.run(...RECOVER)
   const first = await summary(night)
-  await secondOutage(night)
+  await secondOutage(night, ['--disks', 'gone'])
   expect(await night.run(...RECOVER)).toMatchObject({ exit: 0 })
   const second = await summary(night)
   expect(second.startedAt > first.finishedAt).toBe(true)

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import type { StepJson } from '../../../src/cli/json/steps-json.js'
 import { contentsOf } from '../../cli/harness.js'
 import { logTo } from '../../cli/one-partition.js'
 import { type Played, played } from '../../cli/played.js'
@@ -27,8 +28,8 @@ function clusterWith(partition: object, down: number[], more: object = {}): Prom
 const WHOLE = { 1: logTo(1000), 2: logTo(1000), 3: logTo(1000) }
 const thirdIsDown = (more: object = {}) => clusterWith({ leader: 1, isr: [1, 2], logs: WHOLE }, [3], more)
 
-async function stepsOf({ run }: Played) {
-  const { steps } = JSON.parse((await run('status', '--json')).stdout)
+async function stepsOf({ run }: Played): Promise<StepJson[]> {
+  const { steps }: { steps: StepJson[] } = JSON.parse((await run('status', '--json')).stdout)
   return steps.filter(({ state }) => state !== 'done')
 }
 
@@ -69,13 +70,15 @@ describe.each([
   ['without ELR', { elr: false }],
   ['with the controllers', { bootstrapController: true }],
 ])('%s', (_, cluster) => {
-  const cases = Object.keys(EVIDENCE).flatMap((evidence) => Object.keys(UNSEEN_RUNS).map((run) => [evidence, run]))
+  const cases = Object.keys(EVIDENCE).flatMap((evidence) =>
+    Object.keys(UNSEEN_RUNS).map((run) => [evidence, run] as const),
+  )
   test.each(cases)('%s ends once the broker has %s unwatched', async (evidence, run) => {
     const night = await thirdIsDown(cluster)
-    await EVIDENCE[evidence](night)
+    await EVIDENCE[evidence]!(night)
     await night.run('recover', '--yes')
     expect(await isAskedAbout(night, 3)).toBe(false)
-    await UNSEEN_RUNS[run](night)
+    await UNSEEN_RUNS[run]!(night)
     expect(await isAskedAbout(night, 3)).toBe(true)
   })
 })
@@ -84,11 +87,11 @@ test('the records of an unwatched run are saved before the broker starts again',
   const night = await thirdIsDown()
   await mountThird(night)
   await night.run('recover', '--yes')
-  await UNSEEN_RUNS['led, before a colleague elected another replica'](night)
-  expect((await stepsOf(night)).find(({ kind }) => kind === 'start').accept).toContain('unreadLog')
+  await UNSEEN_RUNS['led, before a colleague elected another replica']!(night)
+  expect((await stepsOf(night)).find(({ kind }) => kind === 'start')?.accept).toContain('unreadLog')
   await mountThird(night)
   await night.walk()
-  expect(contentsOf(night.simulator)[0].logs.map(({ logEndOffset }) => logEndOffset)).toEqual([1300, 1300, 1300])
+  expect(contentsOf(night.simulator)[0]?.logs.map(({ logEndOffset }) => logEndOffset)).toEqual([1300, 1300, 1300])
 })
 
 test.each([
@@ -112,11 +115,11 @@ test('a reading ends if the broker leads and dies while the operator is asked', 
   await mountThird(night)
   await night.run('recover', '--yes')
   const confirm = async () => {
-    await UNSEEN_RUNS['led, before a colleague elected another replica'](night)
+    await UNSEEN_RUNS['led, before a colleague elected another replica']!(night)
     return 'yes' as const
   }
   await night.auto({ takesTimeToAnswer: true, confirm, ask: async () => null })
-  expect(contentsOf(night.simulator)[0].logs.at(-1)).toMatchObject({ broker: 3, logEndOffset: 1300 })
+  expect(contentsOf(night.simulator)[0]?.logs.at(-1)).toMatchObject({ broker: 3, logEndOffset: 1300 })
 })
 
 test('an answer ends with its incident, also if the broker has not run', async () => {
@@ -156,7 +159,7 @@ describe('after a colleague has recovered a log that was seen empty', () => {
     await apply(night, { brokerRestart: 1 }, APPEND, { brokerDown: 3 })
     expect(contentsOf(night.simulator)[0]).toMatchObject({ leader: 1, isr: [1, 2] })
     const stops = (await stepsOf(night)).filter(({ kind }) => kind === 'stop')
-    expect(stops[0].accept).toContain('unprovenStop')
+    expect(stops[0]?.accept).toContain('unprovenStop')
   })
 })
 

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { assess } from '../../../src/assessment/assessment.js'
 import { Hosts } from '../../../src/hosts/hosts.js'
 import { prefixSupervisor } from '../../../src/hosts/prefix.js'
-import type { DiskAnswer } from '../../../src/incident/detectors/declarations.js'
+import type { DiskState } from '../../../src/incident/detectors/declarations.js'
 import { nodeStateOf } from '../../../src/incident/nodes/node-state.js'
 import type { SupervisedState } from '../../../src/kafka/cluster/supervision.js'
 import { SupervisionReader } from '../../../src/recovery/supervision/supervision-reader.js'
@@ -23,7 +23,7 @@ const HELD: SupervisedState = {
 }
 
 /** Reads an incident whose hosts answer after these times. The others never answer. */
-async function readerOf(history: Case['history'], answerMs: Record<number, number>, disks?: DiskAnswer) {
+async function readerOf(history: Case['history'], answerMs: Record<number, number>, disks?: DiskState) {
   const program = await modelProgram(
     await played(await incidentOfCase({ partitions: [[1, 2]], history })),
     async () => {},

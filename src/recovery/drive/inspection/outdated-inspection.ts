@@ -135,5 +135,5 @@ function evidenceOfLaterRun(
   const registeredAt = reading.snapshot.controllers?.history?.brokers.get(broker)?.registeredAt ?? null
   const seenAt = nodeStateOf({ reading, incident }, broker).ranAfter
   if (![registeredAt, seenAt].some((at) => at !== null && made <= at)) return null
-  return `the broker has run after ${utcText(made)}, the file's time by the clock of ${host}`
+  return `the broker may have run after ${utcText(made)}, the file's time by the clock of ${host}`
 }
