@@ -95,7 +95,8 @@ export function updateSeenEmptyLogs(
         replicas: state.replicas,
         held,
         // Once another replica is seen with records, the log was certainly emptied and not just never written to.
-        ...(unsure === true && highestEndOfOtherReplicas({ held }) === 0 ? { unsure } : {}),
+        // An outdated sighting stays a doubt, unless this reading shows the empty log again.
+        ...(unsure === true && (one.isOutdated || highestEndOfOtherReplicas({ held }) === 0) ? { unsure } : {}),
         ...((isUnelectableUntilCaughtUp(broker, state, snapshot) ?? followed) && { followsFirst: true }),
       }
       if (hasRejoinedIsrWithNoRecordsAtRisk(broker, seen, state)) continue

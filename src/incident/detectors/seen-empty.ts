@@ -92,7 +92,7 @@ export function withLossesMarkedReported(
 /**
  * Weakens the sightings of brokers that may have run unwatched. None of them shows any more that a log has no record.
  * That of a stopped broker still warns against its start. That of a running broker becomes a doubt, since its log can be
- * read and judged again.
+ * read and judged again. What the other replicas held is kept, because it shows a wipe.
  */
 export function withSightingsOutdated(
   seen: readonly BrokerSeenEmpty[],
@@ -101,9 +101,9 @@ export function withSightingsOutdated(
   const isUp = new Map(brokers.map((one) => [one.broker, one.isUp]))
   return seen.map((one) => {
     const outdated = (log: SeenEmptyPartition): SeenEmptyPartition => {
-      if (isUp.get(one.broker) === true) return { ...log, held: [], unsure: true, isOutdated: true }
       const held = log.held.filter(({ broker, logEndOffset }) => logEndOffset > 0 || !isUp.has(broker))
-      return { ...log, held, ...(isUp.has(one.broker) && { isOutdated: true }) }
+      if (!isUp.has(one.broker)) return { ...log, held }
+      return { ...log, held, isOutdated: true, ...(isUp.get(one.broker) && { unsure: true }) }
     }
     return { ...one, partitions: one.partitions.map(outdated), elected: one.elected.map(outdated) }
   })

@@ -3,7 +3,9 @@ import {
   type ClusterSnapshot,
   hasReplicas,
   isZookeeperBlackout,
+  mayElectUncleanly,
   type PartitionState,
+  type TopicConfig,
 } from '../../kafka/cluster/snapshot.js'
 import { sortedIds } from '../../lib/sorted-ids.js'
 import type { BrokerSeenEmpty } from '../detectors/seen-empty.js'
@@ -142,20 +144,30 @@ function brokersOfUnaccountedPartitions(incident: Incident, snapshot: ClusterSna
   const leadershipOf = leadershipLookup(incident.progress)
   const leaving = brokersKnownToLeave(incident)
   const brokers = new Set<number>()
+  // The first broker after a blackout becomes the ZooKeeper controller, and raises each epoch by a number that varies.
+  const isFirstStart =
+    snapshot.quorum === null &&
+    brokerAskedToStart(incident.progress) !== null &&
+    incident.progress.brokers.every(({ id }) => leaving.has(id))
   for (const state of partitionsLackingReplicas(snapshot)) {
-    const isUncleanOn = snapshot.topicConfigs.get(state.topic)?.uncleanLeaderElection === true
-    if (isAccountedFor(leadershipOf(state), state, leaving, { ...watched, isUncleanOn })) continue
+    const config = snapshot.topicConfigs.get(state.topic)
+    const before = leadershipOf(state)
+    if (isFirstStart && hasNoOtherLeader(before, state)) continue
+    if (isAccountedFor(before, state, config, leaving, watched)) continue
     for (const broker of state.replicas) brokers.add(broker)
   }
   return brokers
 }
 
+function hasNoOtherLeader({ serving }: Leadership, { isr }: PartitionState): boolean {
+  return serving.length === 0 || isr.every((id) => serving.includes(id))
+}
+
 /** The brokers that had already failed at the last reading, that are declared to be down, or that a step has asked to stop. */
-function brokersKnownToLeave({ remembered, progress: { brokers, asked, failedDirs } }: Incident): Set<number> {
+function brokersKnownToLeave({ remembered, progress: { brokers, asked } }: Incident): Set<number> {
   const stopped = asked?.step.kind === 'stop' ? asked.step.broker : null
   return new Set([
     ...brokers.flatMap(({ id, state }) => (state !== 'up' || id === stopped ? id : [])),
-    ...failedDirs.map(({ broker }) => broker),
     ...(remembered.declarations ?? []).flatMap(({ broker, phase }) => (phase === 'down' ? broker : [])),
   ])
 }
@@ -172,13 +184,16 @@ function brokersKnownToLeave({ remembered, progress: { brokers, asked, failedDir
 function isAccountedFor(
   before: Leadership,
   now: PartitionState,
+  config: TopicConfig | undefined,
   leaving: ReadonlySet<number>,
-  { isAfterGap, isUncleanOn }: Watched & { readonly isUncleanOn: boolean },
+  { isAfterGap }: Watched,
 ): boolean {
   const newEpochs = now.leaderEpoch - before.leaderEpoch
   const left = before.serving.filter((id) => leaving.has(id)).length
   const wasServing = left < before.serving.length
   if (wasServing && now.leader === null) return false
   if (!isAfterGap || newEpochs === 0) return true
-  return newEpochs > 0 && newEpochs <= left + 1 && !(wasServing && isUncleanOn)
+  const wasInSync = before.serving.some((id) => id === now.leader)
+  const mayBeUnclean = wasInSync ? config?.uncleanLeaderElection === true : mayElectUncleanly(config)
+  return newEpochs > 0 && newEpochs <= left + 1 && !(wasServing && mayBeUnclean)
 }
