@@ -339,7 +339,10 @@ function declared(incident: Incident, { declarations, isOldDiskBack }: EventOf<'
     .flatMap((fact) => (fact.disks === 'emptied' ? fact.broker : []))
     .filter((id) => progress.partitions.some(({ state }) => state?.replicas.includes(id)))
     .filter((id) => !disks.some(({ broker, readAt }) => broker === id && readAt != null))
-  const nodes = changedNodes(progress, lost, ({ id, isUnread }) => ({ isUnread: isUnread || lost.includes(id) }))
+  const nodes = changedNodes(progress, lost, ({ id, isUnread, isAnswerExpired }) => ({
+    isUnread: isUnread || lost.includes(id),
+    isAnswerExpired: !brokers.has(id) && isAnswerExpired,
+  }))
   return {
     remembered: { ...remembered, seenEmpty, declarations: [...kept, ...declarations] },
     progress: { ...(isSeenOnHost ? progress : withoutNamedCopy(progress, brokers)), disks, nodes },

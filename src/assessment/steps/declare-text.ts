@@ -5,6 +5,8 @@ import { unseenControllersText } from './quorum-text.js'
 import type { DiskStateQuestion } from './step.js'
 import { type ActionOf, partitionsText, type Words } from './words.js'
 
+const REPEATED = 'What was known about these disks no longer counts, since they may have changed unwatched.'
+
 export function declareWords(
   {
     broker,
@@ -12,6 +14,7 @@ export function declareWords(
     logDir,
     copy,
     isEarly,
+    isRepeated,
     unread = [],
     ofQuorum,
     isQuorumUp,
@@ -28,10 +31,8 @@ export function declareWords(
         : `No quorum is known to run, and the metadata log of this ${ofQuorum} cannot be read${hostProblem ? ` (${hostProblem})` : ''}. It may have later changes than any other copy. ${unseenControllersText(ofQuorum === 'controller')}`,
     }
   const names = partitionsText(partitions)
-  const decides =
-    partitions.length === 0
-      ? 'The answer decides whether the broker can start.'
-      : `The answer decides how ${names} can be recovered.`
+  const subject = partitions.length === 0 ? 'whether the broker can start' : `how ${names} can be recovered`
+  const decides = `${isRepeated ? `${REPEATED} ` : ''}The answer decides ${subject}.`
   const offer = unread.length === 0 ? '' : offerToSave(`records of ${partitionsText(unread)}`)
   switch (question) {
     case 'down':
@@ -77,8 +78,9 @@ function offerToSave(records: string): string {
  */
 export function jointDeclareText(actions: readonly ActionOf<'declare'>[], nodes: string): string | null {
   if (actions.some(({ question, blankDirs }) => question !== 'down' || blankDirs !== undefined)) return null
+  const why = actions.some(({ isRepeated }) => isRepeated) ? ` ${REPEATED}` : ''
   const hasUnread = actions.some(({ unread }) => unread?.length)
-  return `Declare the state of the disks of ${nodes}.${hasUnread ? offerToSave('records') : ''}`
+  return `Declare the state of the disks of ${nodes}.${why}${hasUnread ? offerToSave('records') : ''}`
 }
 
 /** The possible answers to each question about the state of disks, each with the explanation that the operator sees. */

@@ -226,6 +226,8 @@ export type Action =
       readonly blankDirs?: readonly string[]
       /** Set if 'mount' is asked before the starts and elections. If skipped, it is asked again once the disk is needed. */
       readonly isEarly?: true
+      /** Set if the question is asked again, because the earlier answer has expired. */
+      readonly isRepeated?: true
       /** The logs that a question about the state of disks offers to read, because the broker's start can truncate them. */
       readonly unread?: readonly TopicPartition[]
     }

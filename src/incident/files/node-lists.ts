@@ -6,6 +6,7 @@ export interface NodeLists {
   readonly unreadBrokers: readonly number[]
   readonly truncatedBrokers?: readonly number[]
   readonly restartingBrokers?: readonly number[]
+  readonly expiredAnswers?: readonly number[]
   readonly ranAfter?: readonly { readonly broker: number; readonly at: Date }[]
   readonly silent: readonly { readonly broker: number; readonly since: Date }[]
   readonly stranded?: readonly { readonly broker: number; readonly since: Date }[]
@@ -19,6 +20,7 @@ export function withNodeLists<T extends NodeRecords>(progress: T): Omit<T, 'node
   const optional = {
     truncatedBrokers: nodesWith(progress, 'hasTruncated'),
     restartingBrokers: nodesWith(progress, 'isRoutineRestart'),
+    expiredAnswers: nodesWith(progress, 'isAnswerExpired'),
     ranAfter: nodes.flatMap(({ id, ranAfter }) => (ranAfter ? { broker: id, at: ranAfter } : [])),
     stranded: nodes.flatMap(({ id, strandedSince }) => (strandedSince ? { broker: id, since: strandedSince } : [])),
     voters: nodes.flatMap(({ id, voter }) => (voter ? { id, ...voter } : [])),
@@ -38,6 +40,7 @@ export function withNodeRecords<T extends NodeLists>(stored: T): Omit<T, keyof N
     unreadBrokers,
     truncatedBrokers = [],
     restartingBrokers = [],
+    expiredAnswers = [],
     ranAfter = [],
     silent,
     stranded = [],
@@ -51,7 +54,7 @@ export function withNodeRecords<T extends NodeLists>(stored: T): Omit<T, keyof N
   const holdOf = new Map(holds.map(({ broker, ...hold }) => [broker, hold]))
   const ids = [...ranAfter, ...silent, ...stranded, ...holds]
     .map(({ broker }) => broker)
-    .concat(unreadBrokers, truncatedBrokers, restartingBrokers, [...voterOf.keys(), ...formerOf.keys()])
+    .concat(unreadBrokers, truncatedBrokers, restartingBrokers, expiredAnswers, [...voterOf.keys(), ...formerOf.keys()])
   const nodes = changedNodes({ nodes: [] }, ids, ({ id }) => ({
     silentSince: silent.find(({ broker }) => broker === id)?.since,
     strandedSince: stranded.find(({ broker }) => broker === id)?.since,
@@ -59,6 +62,7 @@ export function withNodeRecords<T extends NodeLists>(stored: T): Omit<T, keyof N
     isUnread: unreadBrokers.includes(id),
     hasTruncated: truncatedBrokers.includes(id),
     isRoutineRestart: restartingBrokers.includes(id),
+    isAnswerExpired: expiredAnswers.includes(id),
     voter: voterOf.get(id),
     formerVoter: formerOf.get(id),
     hold: holdOf.get(id),

@@ -153,6 +153,7 @@ const progressFields = {
   unreadBrokers: ids,
   truncatedBrokers: ids.exactOptional(),
   restartingBrokers: ids.exactOptional(),
+  expiredAnswers: ids.exactOptional(),
   isRoutine: flag,
   ranAfter: z.array(z.object({ broker: z.int(), at: date })).exactOptional(),
   copies: z.array(copy).exactOptional(),

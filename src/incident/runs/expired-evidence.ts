@@ -35,7 +35,9 @@ export function withoutExpiredEvidence(
       disks: progress.disks.filter(isCurrent),
       ...(progress.looks && { looks: progress.looks.filter(isCurrent) }),
       partitions: changed(progress, logs, withoutLog).map((watched) => downgradeDiskLogs(watched, isExpired)),
-      nodes: changedNodes(progress, disksOf, ({ id, isUnread, hasTruncated, ranAfter }) => ({
+      nodes: changedNodes(progress, disksOf, ({ id, isUnread, hasTruncated, ranAfter, isAnswerExpired }) => ({
+        isAnswerExpired:
+          isAnswerExpired || (named.includes(id) && remembered.declarations?.some(({ broker }) => broker === id)),
         isUnread: isUnread || named.includes(id),
         hasTruncated: hasTruncated || (isUnread && ran.includes(id)),
         // An expired inspection must not count again if its file is imported a second time.

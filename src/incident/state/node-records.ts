@@ -19,6 +19,8 @@ export interface NodeRecord {
    * Set if the node is unread, but seems only to be restarting: nothing has been offline or in doubt since it stopped.
    */
   readonly isRoutineRestart?: true
+  /** Set if what was declared about the node's disks has expired, until it is declared again or the node is up. */
+  readonly isAnswerExpired?: true
   /** Present if the node is known to be a voter of the controller quorum. */
   readonly voter?: Voter
   /** Present if a step has removed the node from a dynamic quorum, which it is to rejoin with these listeners. */

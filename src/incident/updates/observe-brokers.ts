@@ -120,6 +120,7 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
   const unreadOf = unreadBrokerRule(progress, reading, { failedDirs, declarations, ranUnseen })
   const nodes = changedNodes({ nodes: observeNodes(progress, reading, at) }, [...states.keys(), ...silent], (node) => ({
     ...unreadOf(node),
+    isAnswerExpired: isUnavailable(node.id) && node.isAnswerExpired,
     // A hung broker that was just stopped is awaited afresh, until it is fenced.
     silentSince:
       silent.includes(node.id) && (held.some(({ broker }) => broker === node.id) ? at : (node.silentSince ?? at)),

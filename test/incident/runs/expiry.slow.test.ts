@@ -126,7 +126,8 @@ test('an answer ends with its incident, also if the broker has not run', async (
   const night = await thirdIsDown({ bootstrapController: true })
   expect((await night.run('recover', '--yes', '--disks', '3=gone')).exit).toBe(0)
   await apply(night, kill(2))
-  expect(await isAskedAbout(night, 3)).toBe(true)
+  const explained = (await stepsOf(night)).filter(({ reason }) => reason.includes('no longer counts'))
+  expect(explained).toMatchObject([{ broker: 3, question: 'down' }])
 })
 
 test('an answer in an abandoned incident ends within a day', async () => {
