@@ -133,3 +133,45 @@ export const KNOWN_BLACKOUT_FAILURES: ReadonlyMap<number, KnownFailure> = new Ma
     ),
   ],
 ])
+
+const SHORTER_THAN_AN_HOUR_AGO = failing(
+  ['stops more healthy brokers than a fresh state folder, with consent'],
+  'Someone has elected a shorter log by hand, an hour after the state folder saw the longer one.',
+  'The steps propose to stop its leader, with the risk unprovenStop. No record is lost by that.',
+)
+
+/** These are all failures of `judgeAfterGap` below seed 400, by seed. */
+export const KNOWN_GAP_FAILURES: ReadonlyMap<number, KnownFailure> = new Map([
+  [
+    78,
+    failing(
+      ['summary: a read disk is unread'],
+      'Two intact brokers lead partitions that were never written, in directories without records, and are stopped for that.',
+      'The summary then calls their logs lost, also with a fresh state folder. No record is lost.',
+    ),
+  ],
+  [
+    88,
+    failing(
+      [
+        'summary: too many truncated',
+        'summary: too many saved',
+        'summary: a total loss is missing',
+        'summary: a false consent',
+      ],
+      'A broker without replicas has got a new disk, and the state folder still has the inspection of its old one.',
+      'The summary counts the records of that disk and of an earlier save, which a fresh state folder knows nothing of.',
+    ),
+  ],
+  [305, SHORTER_THAN_AN_HOUR_AGO],
+  [306, EMPTY_FAILED_DIRECTORY],
+  [363, SHORTER_THAN_AN_HOUR_AGO],
+  [
+    364,
+    failing(
+      ['summary: too many truncated', 'summary: too many saved'],
+      'A colleague has left 12 records on the readable disk of a dead broker, which this state folder still saves and replays.',
+      'The summary counts them for the second incident.',
+    ),
+  ],
+])

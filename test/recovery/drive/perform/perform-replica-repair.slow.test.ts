@@ -68,6 +68,7 @@ test.each([false, true])('time does not settle a differing replica (a later outa
     await night.simulator.apply({ brokerUp: 1 })
     await night.run('status')
     await night.simulator.apply({ brokerUp: 2 })
+    await night.run('declare', '--broker', '3', '--disks', 'gone')
     await night.run('recover', '--step', 'repeatDeletion', '--skip')
   } else {
     const { exit, stdout } = await night.run('recover', '--yes', '--json')

@@ -185,7 +185,15 @@ test('the throttle lets go of a partition that comes to refuse writes', async ()
   const rack = await lostRack([payments(1_000 * MIB, 1)])
   await rack.recover(...SLOWLY)
   await rack.simulator.apply({ brokerDown: { broker: 5, kill: true } })
-  const { stdout } = await rack.run('recover', '--yes', '--json', '--disks', '5=gone', '--accept', 'fewerReplicas')
+  const { stdout } = await rack.run(
+    'recover',
+    '--yes',
+    '--json',
+    '--disks',
+    '1=gone,2=gone,5=gone',
+    '--accept',
+    'fewerReplicas',
+  )
   expect(idsOf(JSON.parse(stdout).performed)).toContain('unthrottle')
   expect(rack.simulator.inspect().partition('payments', 0)!.isr).toEqual([3, 4])
 })
