@@ -5,7 +5,8 @@ import { unseenControllersText } from './quorum-text.js'
 import type { DiskStateQuestion } from './step.js'
 import { type ActionOf, partitionsText, type Words } from './words.js'
 
-const REPEATED = 'What was known about these disks no longer counts, since they may have changed unwatched.'
+const REPEATED =
+  'What was known about these disks no longer counts, since the broker may have run. Use no earlier copy of them.'
 
 export function declareWords(
   {

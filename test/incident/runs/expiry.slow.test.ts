@@ -94,6 +94,26 @@ test('the records of an unwatched run are saved before the broker starts again',
   expect(contentsOf(night.simulator)[0]?.logs.map(({ logEndOffset }) => logEndOffset)).toEqual([1300, 1300, 1300])
 })
 
+test.each(['intact', 'readable'])('a copy from before an unwatched run is not read as the %s disk', async (disks) => {
+  const night = await thirdIsDown({ elr: false })
+  await apply(night, { brokerUp: 3 }, { brokerDown: 2 }, { brokerDown: 1 }, kill(3), { brokerUp: 1 }, { brokerUp: 2 })
+  const disk = join(night.folder, 'copy')
+  await night.simulator.writeDisk(3, '/d', disk)
+  const read = async () => {
+    await night.run('declare', '--broker', '3', '--disks', disks, '--log-dir', disk)
+    await night.run('recover', '--yes')
+    return !(await stepsOf(night)).some(({ kind }) => kind === 'inspect')
+  }
+  expect(await read()).toBe(true)
+  await apply(night, { brokerUp: 3 }, { brokerDown: 2 }, { brokerDown: 1 }, APPEND, kill(3))
+  await apply(night, { brokerUp: 1 }, { brokerUp: 2 })
+  expect(await read()).toBe(false)
+  expect((await night.run('recover', '--yes')).exit).toBe(1)
+  expect(contentsOf(night.simulator)[0]?.leader).toBe(-1)
+  // The operator has the last word, since the disk itself can be unchanged.
+  expect(await read()).toBe(true)
+})
+
 test.each([
   ['nothing', {}, []],
   ['one failover', {}, [{ brokerDown: 1 }, { brokerUp: 1 }]],

@@ -34,6 +34,7 @@ import { awaitShutdown } from '../../wait/shutdown.js'
 import type { StepOutcome } from '../ports/operator.js'
 import { brokerDiskAccess, type StepPortsWithOptionalCluster } from '../ports/performing.js'
 import { compareDiskWithLeaders, type DiskReadResult, startFaultEvents } from './join-inspection.js'
+import { refusalOfOldCopy } from './old-copy.js'
 import { type DiskReadingPorts, type LogDirsReading, readLogDirs } from './read-log-dirs.js'
 
 /** A broker's log directories, on this machine or on its host. */
@@ -253,6 +254,8 @@ export async function performInspect(
     (one) => needsRemedyBeforeStart(one) && one.reaction !== 'empty' && !ofImage.includes(one.code),
   )
   const isMounted = mounts.every((path) => parseHostPath(path) === null)
+  const refusal = isMounted ? refusalOfOldCopy(assessment, broker, joined.event.logs, joined.event.at) : null
+  if (refusal !== null) return { ...refusal, faults: [] }
   const noted = isMounted ? startFaultEvents(assessment, broker, faults.map(toStartFault), joined.event.at) : []
   return { isDone: true, text: joined.text, notes: joined.notes, events: [joined.event, ...noted], faults }
 }
