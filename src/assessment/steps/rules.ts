@@ -1,5 +1,4 @@
-import { nodeStatesOf, SILENCE_MS } from '../../incident/nodes/node-state.js'
-import { nodeRecordOf } from '../../incident/state/node-records.js'
+import { nodeStateOf, nodeStatesOf, SILENCE_MS } from '../../incident/nodes/node-state.js'
 import { isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { unreadLogsOf } from './at-stake.js'
@@ -235,7 +234,7 @@ function declare(world: World): ProposedStep[] {
       broker,
       question,
       logDir,
-      ...(nodeRecordOf(incident.progress, broker).isAnswerExpired && { isRepeated: true }),
+      ...(nodeStateOf(world, broker).isAnswerExpired && { isRepeated: true }),
       ...(question !== 'returned' && { unread: unreadLogsOf(world, broker).map(({ state }) => state) }),
     },
     partitions,

@@ -53,6 +53,8 @@ export interface NodeState {
   readonly strandedSince: Date | null
   /** The node has run after this time, so earlier inspections of its disks are outdated. */
   readonly ranAfter: Date | null
+  /** Whether what was declared about the node's disks has expired, so that the question is a repeated one. */
+  readonly isAnswerExpired: boolean
   readonly voter: Voter | null
   /** Set if the steps have advised to stop the broker and keep it down, in order to protect records. */
   readonly hold: Hold | null
@@ -100,6 +102,7 @@ export function nodeStateOf(evidence: Evidence, id: number): NodeState {
     silentSince,
     strandedSince,
     ranAfter,
+    isAnswerExpired: record.isAnswerExpired === true,
     voter,
     hold,
     isAskedToStart: brokerAskedToStart(progress) === id,

@@ -1,4 +1,3 @@
-import { sortedIds } from '../../lib/sorted-ids.js'
 import { brokerList } from '../../lib/text/wording.js'
 import { withSightingsOutdated } from '../detectors/seen-empty.js'
 import { afterTargetsStarted } from '../disks/copies.js'
@@ -14,16 +13,11 @@ import { downgradeDiskLogs } from '../updates/outdated-reads.js'
  */
 export function withoutExpiredEvidence(
   { remembered, progress }: Incident,
-  { disksOf, ran, sightingsOf, logs, at }: IncidentEvent & { readonly type: 'evidenceExpired' },
+  { disksOf, unread, ran, sightingsOf, logs, at }: IncidentEvent & { readonly type: 'evidenceExpired' },
 ): Incident {
   const isExpired = (broker: number): boolean => disksOf.includes(broker)
   const isCurrent = ({ broker }: { readonly broker: number }): boolean => !isExpired(broker)
-  const unavailable = [
-    ...progress.brokers.flatMap(({ id, state }) => (state === 'up' ? [] : id)),
-    ...progress.failedDirs.map(({ broker }) => broker),
-  ].filter(isExpired)
-  const named = sortedIds(unavailable)
-  const text = `What was read or declared about the disks of ${brokerList(named)} is outdated, and no longer counts.`
+  const text = `What was read or declared about the disks of ${brokerList(unread)} is outdated, and no longer counts.`
   return {
     remembered: {
       ...remembered,
@@ -37,8 +31,8 @@ export function withoutExpiredEvidence(
       partitions: changed(progress, logs, withoutLog).map((watched) => downgradeDiskLogs(watched, isExpired)),
       nodes: changedNodes(progress, disksOf, ({ id, isUnread, hasTruncated, ranAfter, isAnswerExpired }) => ({
         isAnswerExpired:
-          isAnswerExpired || (named.includes(id) && remembered.declarations?.some(({ broker }) => broker === id)),
-        isUnread: isUnread || named.includes(id),
+          isAnswerExpired || (unread.includes(id) && remembered.declarations?.some(({ broker }) => broker === id)),
+        isUnread: isUnread || unread.includes(id),
         hasTruncated: hasTruncated || (isUnread && ran.includes(id)),
         // An expired inspection must not count again if its file is imported a second time.
         ranAfter: latestOf([
@@ -46,7 +40,7 @@ export function withoutExpiredEvidence(
           progress.disks.find(({ broker }) => broker === id && isExpired(id))?.inspectedAt,
         ]),
       })),
-      timeline: named.length === 0 ? progress.timeline : [...progress.timeline, { at, text, step: null }],
+      timeline: unread.length === 0 ? progress.timeline : [...progress.timeline, { at, text, step: null }],
     },
   }
 }

@@ -74,6 +74,9 @@ export function expiredAt(incident: Incident, snapshot: ClusterSnapshot, watched
   )
   return {
     disksOf,
+    unread: disksOf.filter(
+      (id) => wasUnavailable(progress, id) && !(id === brokerAskedToStart(progress) && isUp(snapshot, id)),
+    ),
     ran: sortedIds(ran.map(({ broker }) => broker)),
     sightingsOf: brokersOf(remembered.seenEmpty.flatMap(evidenceInSightings)).map((broker) => ({
       broker,
@@ -81,6 +84,12 @@ export function expiredAt(incident: Incident, snapshot: ClusterSnapshot, watched
     })),
     logs: isLive && isTooOld(progress.lastSeen?.at ?? snapshot.readAt) ? logsOfFormerRuns(progress, snapshot) : [],
   }
+}
+
+function wasUnavailable({ brokers, failedDirs }: Progress, broker: number): boolean {
+  return (
+    brokers.some(({ id, state }) => id === broker && state !== 'up') || failedDirs.some((dir) => dir.broker === broker)
+  )
 }
 
 function isUp({ brokers }: ClusterSnapshot, broker: number): boolean {

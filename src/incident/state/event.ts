@@ -110,6 +110,8 @@ export type FactEvent =
 export interface Expired {
   /** The brokers whose disk readings, declarations and consents end. */
   readonly disksOf: readonly number[]
+  /** Those of `disksOf` that were unavailable, and have not been started as a step asked. Their disks are unread again. */
+  readonly unread: readonly number[]
   /** Those of `disksOf` that are known to have run, and so may have truncated their logs. */
   readonly ran: readonly number[]
   /** The brokers whose logs may no longer be as empty as they were seen. */
